@@ -9,18 +9,27 @@ export function findKnownFailure({ checks }: ScenarioResult): CheckResult | unde
   return checks.find(({ known, verdict }) => known && verdict === 'fail');
 }
 
-/** Names what accepted crashes left untested: checks without a verdict, or else the trials that crashed. */
-export function listChecksCutShortByKnownCrash({ checks, acceptedAtSteps = [] }: ScenarioResult): string[] {
-  const crashes = checks.filter(
+function listKnownCrashes({ checks }: ScenarioResult): CheckResult[] {
+  return checks.filter(
     ({ rule, known, verdict }) => rule?.name === 'no-crash' && known && verdict === 'fail',
   );
-  const undecided = checks.filter(
+}
+
+/** Returns the checks that have no verdict, because an accepted crash ended their trials. */
+export function listChecksUndecidedByKnownCrash(scenario: ScenarioResult): CheckResult[] {
+  const crashes = listKnownCrashes(scenario);
+  return scenario.checks.filter(
     ({ row, verdict }) => verdict === 'inconclusive' && crashes.some((crash) => crash.row === row),
   );
+}
+
+/** Names what accepted crashes left untested: checks without a verdict, or else the trials that crashed. */
+export function listChecksCutShortByKnownCrash(scenario: ScenarioResult): string[] {
+  const undecided = listChecksUndecidedByKnownCrash(scenario);
   if (undecided.length > 0) return [...new Set(undecided.map(({ name, condition }) => name ?? condition))];
-  if (acceptedAtSteps.some(({ rule }) => rule === 'no-crash'))
+  if (scenario.acceptedAtSteps?.some(({ rule }) => rule === 'no-crash'))
     return ['every other check, at the steps that crash'];
-  const counts = crashes.map(
+  const counts = listKnownCrashes(scenario).map(
     ({ rule }) => `${rule!.exercised - rule!.held} of ${pluralize(rule!.exercised, 'trial')}`,
   );
   return [...new Set(counts)].map((count) => `the rest of ${count}`);

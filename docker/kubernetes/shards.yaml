@@ -44,7 +44,7 @@ spec:
               out="/runs/shards/$JOB_COMPLETION_INDEX"
               # remove the partial output of an earlier attempt
               rm -rf "$out"
-              exec flatline run crash --simulate 1000h --shard "$((JOB_COMPLETION_INDEX + 1))/8" --out "$out" --inconclusive pass
+              exec flatline run crash --simulate 1000h --shard "$((JOB_COMPLETION_INDEX + 1))/8" --out "$out"
           resources:
             requests:
               cpu: "1"

@@ -53,6 +53,7 @@ export const PROGRAM_IMPORTERS: readonly string[] = [
   'harness/run/scenario/requirements.ts',
   'harness/run/scenario/subject-timing.ts',
   'harness/run/scenario/subjects.ts',
+  'harness/run/trial-counts.ts',
   'harness/run/verdict-thread.ts',
   'harness/trace/live-trial.ts',
   'reports/findings.ts',

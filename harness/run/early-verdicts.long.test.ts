@@ -124,10 +124,7 @@ test('a pass is not printed before idle, whose failure voids it', async () => {
 test('--bail stops at a pass that a known failure of idle voids, if inconclusive checks fail the run', async () => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, { 'app.mjs': IMPATIENT });
-  const { result } = await runProgram(
-    cwd,
-    'idle silent frozen --bail --known-failures idle --inconclusive fail',
-  );
+  const { result } = await runProgram(cwd, 'idle silent frozen --bail --known-failures idle');
   expect(result.skipped).toMatchObject([{ name: 'frozen', reason: '--bail stopped the run at silent' }]);
 });
 

@@ -284,7 +284,7 @@ describe('rejects, and leaves no files behind,', () => {
   });
   test.each<[string, (manifest: RunManifest) => unknown]>([
     ['flatline version', (manifest) => ({ ...manifest, flatline: '0.0.1' })],
-    ['policy for inconclusive checks', (manifest) => ({ ...manifest, inconclusive: 'fail' })],
+    ['policy for inconclusive checks', (manifest) => ({ ...manifest, inconclusive: 'pass' })],
     ['number of shards', (manifest) => ({ ...manifest, shard: { index: 2, count: 3 } })],
     [
       'list of scenarios',

@@ -1,10 +1,14 @@
 /** Reports the scenarios that the user lists as known failures. */
 
+import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import { joinCauseEntries, parseCauseEntry } from '../../harness/base/result/cause-entries.ts';
+import { decideCheckOutcome } from '../../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
+import { unique } from '../../harness/base/stats/arrays.ts';
 import {
   findKnownFailure,
   listChecksCutShortByKnownCrash,
+  listChecksUndecidedByKnownCrash,
   listFixedKnownFailures,
 } from '../known-failures.ts';
 import { createTextBlock, type ReportBlock, type ReportSection } from '../model.ts';
@@ -45,10 +49,11 @@ function listAcceptedNames({ checks }: ScenarioResult): string[] {
 }
 
 /** Says what accepted crashes leave untested, and which known failures the run did not need. */
-export function buildKnownFailureRemarks({ scenarios, unmatchedCauses = [] }: Result): ReportBlock[] {
+export function buildKnownFailureRemarks(result: Result): ReportBlock[] {
+  const { scenarios, unmatchedCauses = [] } = result;
   const fixed = scenarios.flatMap(listFixedKnownFailures);
   return [
-    ...buildUntestedCheckBlocks(scenarios),
+    ...buildUntestedCheckBlocks(result),
     ...fixed.map((entry) => createTextBlock(`${entry} passed: remove it from the known failures.`, 'pass')),
     ...joinCauseEntries(unmatchedCauses).map((entry) =>
       createTextBlock(
@@ -59,13 +64,24 @@ export function buildKnownFailureRemarks({ scenarios, unmatchedCauses = [] }: Re
   ];
 }
 
-function buildUntestedCheckBlocks(scenarios: Result['scenarios']): ReportBlock[] {
-  const untested = scenarios.flatMap((scenario) => {
+function buildUntestedCheckBlocks(result: Result): ReportBlock[] {
+  const untested = result.scenarios.flatMap((scenario) => {
     const names = listChecksCutShortByKnownCrash(scenario);
     return names.length > 0 ? [`${scenario.title} (${names.join(', ')})`] : [];
   });
   if (untested.length === 0) return [];
-  return [createTextBlock(`Not tested because of an accepted crash: ${untested.join(', ')}.`, 'warning')];
+  const notice = createTextBlock(
+    `Not tested because of an accepted crash: ${untested.join(', ')}.`,
+    'warning',
+  );
+  const entries = result.scenarios.flatMap((scenario) =>
+    listChecksUndecidedByKnownCrash(scenario)
+      .filter((check) => decideCheckOutcome(check, result) === 'failed')
+      .map(({ name }) => (name === undefined ? scenario.name : `${scenario.name}/${name}`)),
+  );
+  if (entries.length === 0) return [notice];
+  const flag = `--known-failures ${quoteShellArgument(unique(entries).join(','))}`;
+  return [notice, { kind: 'facts', facts: [['to accept that too', { text: flag, code: true }]] }];
 }
 
 /** Builds the last line of a run's report: one flag that accepts all its failures. */

@@ -5,6 +5,7 @@ function simulate(getTimeout) {
   const create = () => ({ heartbeat: (at, seq) => at + getTimeout(seq) });
   const scenario = {
     heartbeat: { interval: '1s' },
+    warmup: '50s',
     duration: '2m',
     faults: [{ fault: 'crash', node: 'senders', at: '100s' }],
   };

@@ -16,6 +16,7 @@ import { intervalJitterSchema } from '../../base/util/unit-schemas.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { findUndecidableChecks } from '../../judge/scoring/checks/sample-size.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { omitShrunkFile } from '../../run/chaos/shrunk.ts';
 import { omitFailureFiles } from '../../run/failures/distinct.ts';
@@ -27,7 +28,11 @@ import { collectSettingsWarnings } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { checkRunName, markRunFinished, type RunFolder, releaseRunFolder } from '../../trace/run-folder.ts';
 import { fitPlannedRun } from '../config/fit.ts';
-import { inconclusivePolicySchema, runOptionDefinitions } from '../config/run-options.ts';
+import {
+  DEFAULT_INCONCLUSIVE_POLICY,
+  inconclusivePolicySchema,
+  runOptionDefinitions,
+} from '../config/run-options.ts';
 import { readScenarioFlags } from '../config/scenario-flags.ts';
 import { planRun } from '../config/select.ts';
 import { anyValueSchema, parseApiOptions } from './options.ts';
@@ -211,7 +216,7 @@ export function runFromOptions(options: RunOptions): Promise<RunResult> {
 
 async function planAndRun(options: RunOptions): Promise<RunResult> {
   const parsed = parseApiOptions('run()', runOptionsSchema, options);
-  const { simulate, thresholds, inconclusive = 'fail', out, name } = parsed;
+  const { simulate, thresholds, inconclusive = DEFAULT_INCONCLUSIVE_POLICY, out, name } = parsed;
   const { scenario = [], reporters = ['html', 'csv', 'markdown'], onProgress, log, signal } = options;
   const simulatedTime = typeof simulate === 'boolean' ? undefined : simulate;
   if (simulatedTime !== undefined && parsed.observe !== undefined)
@@ -259,6 +264,8 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
   // The result itself names the user's own scenarios.
   const lengthened = describeLengthenedTimes(selected.scenarios.filter(({ stretch }) => !stretch));
   if (lengthened !== undefined) log?.(lengthened);
+  if (log) for (const { message } of selected.scenarios.flatMap(findUndecidableChecks)) log(message);
+  signal?.throwIfAborted();
 
   // An exception in the caller's `onProgress` aborts the run.
   const callbackFailure = new AbortController();

@@ -19,6 +19,7 @@ test('a rule that no trial exercised is inconclusive', async () => {
   const own = 'chaos: { kinds: [latency] }\ntrials: 5\n';
   const run = await search(['-d', 'fixed'], { 'scenarios/chaos.yaml': own });
   expect(listVerdicts(run)).toEqual(['fixed detection inconclusive', 'fixed recovery pass']);
+  expect(run.exitCode).toBe(2);
   expect(run.output).toContain('1 of 2 checks stayed inconclusive');
 });
 

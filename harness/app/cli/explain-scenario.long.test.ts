@@ -5,7 +5,19 @@ import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts'
 test('advice on a built-in scenario names the command that copies it, and the copy gives the same rows', async () => {
   const cwd = createTestFolder();
   const simulate = async (scenario: string) => {
-    const flags = ['-d', 'phi', '--interval', '5s', '--simulate', '--reporter', 'terminal,json', '-o', 'out'];
+    const flags = [
+      '-d',
+      'phi',
+      '--interval',
+      '5s',
+      '--threshold',
+      'false_positives <= 0',
+      '--simulate',
+      '--reporter',
+      'terminal,json',
+      '-o',
+      'out',
+    ];
     const { stdout } = await flatline(['run', scenario, ...flags, ...SINGLE_JOB_FLAGS], { cwd });
     return { stdout, rows: readLatestResult(cwd).scenarios[0]!.rows };
   };

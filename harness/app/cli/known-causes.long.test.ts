@@ -5,6 +5,7 @@ import {
   HEALTHY,
   NEW_CRASH,
   OLD_CRASH,
+  readAcceptanceOfUntested,
   SCHEDULE_RETRY,
   simulate,
   simulateTwoCrashes,
@@ -19,10 +20,11 @@ test('one entry accepts a crash in every scenario, also after its line has moved
 
   const args = ['silent', 'reset-mid-ping', '--known-failures', OLD_CRASH];
   const accepted = await simulate(`\n\n${crashes}`, args);
-  expect(accepted).toMatchObject({ exitCode: 0, entries: undefined });
+  expect(accepted).toMatchObject({ exitCode: 2, entries: undefined });
   for (const { checks } of accepted.result.scenarios)
     expect(checks).toContainEqual(expect.objectContaining({ known: true, knownCauses: [OLD_CRASH] }));
   expect(accepted.stdout).toContain('Not tested because of an accepted crash: silent (detection)');
+  expect((await simulate(crashes, [...args, ...readAcceptanceOfUntested(accepted.stdout)])).exitCode).toBe(0);
 
   const other = await simulate(crashesWith("'a new crash'"), args);
   expect(other).toMatchObject({ exitCode: 1, causes: NEW_CRASH });
@@ -41,7 +43,11 @@ test('an accepted cause hides no other one in a later trial', async () => {
 
 test('a search accepts a cause, and shrinks another one', async () => {
   const args = ['chaos', '--trials', '4', '--known-failures', OLD_CRASH];
-  const accepted = await simulate(crashesWith("'the old crash'"), args);
+  const { stdout } = await simulate(crashesWith("'the old crash'"), args);
+  const accepted = await simulate(crashesWith("'the old crash'"), [
+    ...args,
+    ...readAcceptanceOfUntested(stdout),
+  ]);
   expect([accepted.exitCode, accepted.result.shrunk]).toEqual([0, undefined]);
   const other = await simulate(crashesWith("'a new crash'"), args);
   expect(other).toMatchObject({ exitCode: 1, causes: NEW_CRASH });
@@ -57,7 +63,8 @@ test('a search of steps reports what it saw at the steps whose trials it does no
   );
   const args = ['handshake-steps', '--trials', '1', '--known-failures', OLD_CRASH];
   const { exitCode, result } = await simulate(source, args);
-  expect(exitCode).toBe(0);
+  // The trial that it keeps has crashed, which leaves its other checks untested.
+  expect(exitCode).toBe(2);
   const [{ acceptedAtSteps, warnings }] = result.scenarios;
   expect(acceptedAtSteps).toEqual([{ row: 'it', rule: 'no-crash', causes: [OLD_CRASH] }]);
   expect(warnings.map(({ id }) => id)).toEqual(['unfired-timer']);
@@ -68,6 +75,9 @@ test('the printed entries cover the causes of later steps and trials, each with 
   const args = ['heartbeat-steps', '--trials', '2'];
   const { entries, causes, result } = await simulate(source, args);
   expect([causes.split(',').sort(), result.failures.length]).toEqual([[NEW_CRASH, OLD_CRASH], 2]);
-  expect((await simulate(source, [...args, '--known-failures', entries])).exitCode).toBe(0);
+  const accepting = [...args, '--known-failures', entries];
+  const { exitCode, stdout } = await simulate(source, accepting);
+  expect(exitCode).toBe(2);
+  expect((await simulate(source, [...accepting, ...readAcceptanceOfUntested(stdout)])).exitCode).toBe(0);
   expect((await simulateTwoCrashes('idle')).causes.split(',').sort()).toEqual([NEW_CRASH, OLD_CRASH]);
 });

@@ -39,12 +39,22 @@ test('a scaled model that met other faults does not win, and the verdict says th
 test('an inconclusive check is named, with its reason and what would decide it', async () => {
   const threshold = ['--threshold', 'false_positives <= 9', 'detection_time p(99) < 2s'];
   const { exitCode, text } = await run(['crash', '--simulate', '-d', 'fixed:1s', ...threshold]);
-  expect(exitCode).toBe(0);
+  expect(exitCode).toBe(2);
   expect(text).toMatch(
     /INCONCLUSIVE crash › fixed 1s: detection_time p\(99\) < 2s .* takes at least 299 events/,
   );
   expect(text).toMatch(/to decide rerun with --simulate \S+ .*, or let --simulate auto choose the length/);
-  expect(text).toContain('No check failed: 1 inconclusive (detection_time p(99) < 2s), 1 passed.');
+  const tolerated = await run([
+    'crash',
+    '--simulate',
+    '-d',
+    'fixed:1s',
+    '--inconclusive',
+    'warn',
+    ...threshold,
+  ]);
+  expect(tolerated.exitCode).toBe(0);
+  expect(tolerated.text).toContain('No check failed: 1 inconclusive (detection_time p(99) < 2s), 1 passed.');
 });
 
 test('a pause of the observer is one incident in the cluster', async () => {

@@ -15,8 +15,8 @@ Exit codes:
   1    run: a check against a threshold failed
        compare: a metric got worse
        tune: a change of settings is recommended
-  2    run: a check is inconclusive, and --inconclusive fail is set
-       compare: a comparison is inconclusive, and --strict is set
+  2    run, outage: a check is inconclusive
+       compare: a metric looks worse, but is undecided
        tune: there is too little data for a recommendation
   3    run, compare: a run is invalid, for example because Toxiproxy failed
        tune: no configuration meets the targets

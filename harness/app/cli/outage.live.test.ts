@@ -43,3 +43,14 @@ test('limits decide the exit code, and other commands read the recording', async
   const report = await flatline(['report', 'long', '--json'], { cwd });
   expect(JSON.parse(report.stdout).settings[0].tries).toHaveLength(4);
 });
+
+test('a fault without effect exits 2, unless no downtime is expected', async () => {
+  const cwd = createTestFolder();
+  // At this pace, a busy machine is not mistaken for an outage.
+  const once = ['--times', '1', '--pace', '500ms'];
+  const [unexpected, expected] = await Promise.all([
+    measure(cwd, 'unexpected', 0, ...once, '--max', '10s'),
+    measure(cwd, 'expected', 0, ...once, '--max', '0'),
+  ]);
+  expect([unexpected.exitCode, expected.exitCode], expected.stderr).toEqual([2, 0]);
+});

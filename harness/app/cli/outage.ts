@@ -10,11 +10,12 @@ import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso, formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
+import { parseDuration } from '../../base/util/units.ts';
 import type { OutageComparison } from '../../operations/outage/judge/comparison.ts';
 import type { OutageResult } from '../../operations/outage/judge/result.ts';
 import type { OutageTryResult } from '../../operations/outage/judge/tries.ts';
 import type { OutageMeasurementOutcome } from '../api/outage.ts';
-import { inconclusivePolicySchema } from '../config/run-options.ts';
+import { DEFAULT_INCONCLUSIVE_POLICY, inconclusivePolicySchema } from '../config/run-options.ts';
 import {
   IGNORE_UNREAD_FLAG_HELP,
   OPEN_FLAG_HELP,
@@ -60,7 +61,7 @@ was acknowledged more than 1 s before the fault. To allow a fixed number of lost
 Exit codes
   0   the measurement finished, and no check failed
   1   a check failed (--max, --threshold, --max-lost), or the result is worse than the measurement given to --compare
-  2   a check is inconclusive, and --inconclusive fail is set. Typical causes are too few trials, or a --break command that did not affect writes
+  2   a check is inconclusive. Typical causes are too few trials, or a --break command that did not affect writes (use --max 0 if you expect that)
   3   the cluster was unhealthy, so no further faults were injected
   69  a command failed, or the measurement could not be saved. The trials so far are still printed`;
 
@@ -99,8 +100,8 @@ export function outageCommand(terminal: Terminal) {
     .option('--times <number>', 'number of trials per configuration', wholeNumberParser(1), 5)
     .option(
       '--max <time>',
-      'fail if write downtime exceeds this duration in any trial, such as 10s',
-      parseDurationFlag,
+      'fail if write downtime exceeds this duration in any trial, such as 10s; 0 declares that you expect no downtime',
+      (text) => (text === '0' || parseDuration(text) === 0 ? 0 : parseDurationFlag(text)),
     )
     .option(
       '--threshold <limit>',
@@ -114,7 +115,7 @@ export function outageCommand(terminal: Terminal) {
     .addOption(
       new Option(
         '--inconclusive <policy>',
-        'how to treat a check that the data cannot decide; with fail, the command exits 2 (default: warn)',
+        'how to treat a check that the data cannot decide; with fail, the command exits 2 (default: fail)',
       ).choices(inconclusivePolicySchema.options),
     )
     .option(
@@ -218,7 +219,7 @@ export function outageCommand(terminal: Terminal) {
           const { result, failure } = measured;
           const comparison = earlier && (await compareWith(earlier, result));
           await publishOutageResult(measured, { comparison, open, json }, terminal);
-          const verdict = outageExitCode(result, comparison, inconclusive ?? 'warn');
+          const verdict = outageExitCode(result, comparison, inconclusive ?? DEFAULT_INCONCLUSIVE_POLICY);
           if (failure) {
             const exit = terminal.fail(failure);
             // If the cluster failed a check and then stayed unhealthy, the measurement counts as failed, not

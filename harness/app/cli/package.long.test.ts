@@ -66,7 +66,7 @@ test('the files of all guides work in an empty project', async () => {
   // The project that `init` creates runs with the installed package.
   for (const verb of [
     ['init', '--no-install'],
-    ['run', '--project', 'simulated', '--observe', '1m', '--jobs', '1', '--reporter', 'json'],
+    ['run', '--project', 'simulated', '--jobs', '1', '--reporter', 'json'],
   ]) {
     const fresh = await execa(process.execPath, [bin, ...verb], { cwd: project, reject: false });
     expect(fresh.exitCode, fresh.stderr).toBe(0);

@@ -12,9 +12,9 @@ const toArgs = (command) =>
     .trim()
     .split(' ');
 
-async function run(command, cwd = createTestFolder()) {
+async function run(command, cwd = createTestFolder(), expectedExitCode = 0) {
   const { exitCode, stderr } = await flatline([...toArgs(command), ...JSON_REPORTER_ONLY_FLAGS], { cwd });
-  expect(exitCode, stderr).toBe(0);
+  expect(exitCode, stderr).toBe(expectedExitCode);
   const { scenarios, findings } = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8'));
   return { ...scenarios[0], findings, cwd };
 }
@@ -75,11 +75,13 @@ test('a sweep names no winner if a fault never occurred', async () => {
 });
 
 test.each([
-  ['1000w', 'inconclusive'],
-  ['10m', 'pass'],
-])('with a pause every %s, a threshold that is met has the verdict %s', async (period, verdict) => {
+  ['1000w', 'inconclusive', 2],
+  ['10m', 'pass', 0],
+])('with a pause every %s, a threshold that is met has the verdict %s', async (period, verdict, exitCode) => {
   const { checks } = await run(
     `run --interval 30s --fault pause:for=5s,every.mean=${period} -d fixed:5m --simulate --trials 2 --threshold false_positives<=0`,
+    createTestFolder(),
+    exitCode,
   );
 
   expect(checks).toMatchObject([{ verdict }]);

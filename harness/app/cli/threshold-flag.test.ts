@@ -26,15 +26,7 @@ test.each([
   ['leader_overlap < 1s', 64],
   ['disagreement < 1%', 64],
 ])('%s exits %i', async (threshold, expected) => {
-  const { exitCode } = await run([
-    '--simulate',
-    '--reporter',
-    'json',
-    '--inconclusive',
-    'fail',
-    '--threshold',
-    threshold,
-  ]);
+  const { exitCode } = await run(['--simulate', '--reporter', 'json', '--threshold', threshold]);
   expect(exitCode).toBe(expected);
 });
 
@@ -50,14 +42,31 @@ test.each([
   [['--threshold', 'query_accuracy > 99.9%'], '', 499],
   [['auto', '--budget', '2/day'], '', 200],
   [['--budget', '2/day'], 'observe: auto', 200],
-  [['--budget', '2/day'], '', 1],
+  [['--budget', '2/day'], '', 200],
+  [[], '', 1],
+  [['-d', 'phi'], 'thresholds: { false_positive_rate: < 1/day }', 400],
+  [[], 'thresholds: { false_positive_rate: < 1/day }\ntrials: 5', 5],
+  [[], 'thresholds: { false_positive_rate: < 1/day }\nobserve: 3h', 3],
+  [['-d', 'phi'], 'thresholds: { false_positive_rate: < 1/day, undetected: <= 0 }', 1],
   [['3h', ...DAILY], '', 3],
   [['--trials', '2', ...DAILY], '', 2],
   [DAILY, 'trials: 5', 5],
-  [[...DAILY, 'missed <= 0'], '', 1],
+  [[...DAILY, 'undetected <= 0'], '', 1],
 ])('--simulate %j with "%s" in the file plans %i trials', async (flags, extra, trials) => {
   const { stdout } = await run(['--simulate', ...flags, '--list', '--json'], extra);
   expect(JSON.parse(stdout)).toMatchObject([{ trials }]);
+});
+
+test('the automatic length of a scenario does not depend on its neighbours, even at its cap', async () => {
+  const listTrials = async (...others) => {
+    const args = ['run', 'crash', ...others, '-d', 'phi', '--simulate', ...DAILY, '--list', '--json'];
+    return JSON.parse((await flatline(args, { cwd: createTestFolder() })).stdout)[0].trials;
+  };
+  const alone = await listTrials();
+  // Each trial counts as 10,000 heartbeats, plus its own 1,080 and its fault events.
+  expect(alone).toBeGreaterThan(2400);
+  expect(alone).toBeLessThan(30_000_000 / 11_080);
+  expect(await listTrials('steady')).toBe(alone);
 });
 
 test('a live run has no automatic length', async () => {
@@ -86,6 +95,8 @@ test.each([
   ['crash', 'missed{detector:phi} <= 0', 64],
   ['crash', 'missed{detector:fixed} <= 0', 0],
   ['crash', 'writes_lost <= 0', 64],
+  ['steady', 'unreachable_time p(50) < 1s', 64],
+  ['partition-drop', 'unreachable_time p(50) < 1s', 0],
 ])('planning %s with %s exits %i, because a threshold must apply', async (scenario, threshold, expected) => {
   const args = ['run', scenario, ...FIXED, '--list', '--threshold', threshold];
   expect((await flatline(args, { cwd: createTestFolder() })).exitCode).toBe(expected);

@@ -1,9 +1,14 @@
 /** Reads `run --threshold`, in the syntax of `tune --target` or of a scenario's `thresholds`. */
 import { FlatlineError } from '../../base/util/errors.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
+import { appliesToScenario } from '../../judge/scoring/checks/applicability.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
-import { doesThresholdApplyToRow, explainUnmeasuredThreshold } from '../../judge/scoring/checks/checks.ts';
-import { extractDetectorTag, extractMetricId } from '../../judge/scoring/checks/thresholds.ts';
+import { doesThresholdApplyToRow, explainInapplicableSubject } from '../../judge/scoring/checks/checks.ts';
+import {
+  extractDetectorTag,
+  extractMetricId,
+  isThresholdOfFlag,
+} from '../../judge/scoring/checks/thresholds.ts';
 import type { SelectedRunPlan } from '../config/select.ts';
 
 /** A metric with optional tags, an optional colon, and a limit. Both parts may be quoted, as in YAML. */
@@ -27,29 +32,30 @@ export function rejectUnusedThresholds(
   texts: readonly string[],
   { scenarios, traces }: SelectedRunPlan,
 ): void {
-  const subjects = [
-    ...scenarios.map(({ checks, candidates, cluster }) => ({
-      thresholds: checks.thresholds,
-      candidates,
-      cluster,
-    })),
-    ...traces.map(({ thresholds, candidates }) => ({ thresholds, candidates, cluster: undefined })),
-  ];
-  const uses = subjects.flatMap(({ thresholds, candidates, cluster }) =>
-    thresholds.flatMap((limit) =>
-      candidates
-        .filter((candidate) => doesThresholdApplyToRow(limit, candidate))
-        .map((candidate) => ({
-          limit,
-          whyUnmeasured: cluster && explainUnmeasuredThreshold(limit, { candidate, cluster }),
-        })),
+  const uses = [
+    ...scenarios.flatMap((planned) =>
+      planned.checks.thresholds.map((limit) => ({
+        limit,
+        applies: appliesToScenario(limit, planned),
+        whyUnmeasured: explainInapplicableSubject(limit, {
+          candidate: planned.candidates[0]!,
+          cluster: planned.cluster,
+        }),
+      })),
     ),
-  );
+    ...traces.flatMap(({ thresholds, candidates }) =>
+      thresholds.map((limit) => ({
+        limit,
+        applies: candidates.some((candidate) => doesThresholdApplyToRow(limit, candidate)),
+        whyUnmeasured: undefined,
+      })),
+    ),
+  ];
   for (const text of texts) {
     const metric = extractMetricId(text);
     const detector = extractDetectorTag(text);
-    const own = uses.filter(({ limit }) => limit.metric === metric && limit.tags.detector === detector);
-    if (own.some(({ whyUnmeasured }) => whyUnmeasured === undefined)) continue;
+    const own = uses.filter(({ limit }) => isThresholdOfFlag(limit, text));
+    if (own.some(({ applies }) => applies)) continue;
     throw new FlatlineError('conflicting-options', `"${text}" applies to nothing in this run`, {
       where: 'flag --threshold',
       fix:

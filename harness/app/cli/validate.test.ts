@@ -46,7 +46,7 @@ test('says how much observed time a threshold needs, as run does in its warnings
   expect([text.exitCode, text.stderr]).toEqual([0, '']);
   expect(text.stdout.split('\n')).toEqual([
     '✓ mine: 1 trial of 21s, 2 configurations, 1 fault event',
-    '  false_positive_rate < 100/h needs 1.8 link-minutes without a false positive; this run has 40 link-seconds. Run it with more links (a larger `topology`, ideally all-to-all), or with --observe 1m.',
+    '  false_positive_rate < 100/h needs 1.8 link-minutes without a false positive; this run has 40 link-seconds, so it cannot pass. Run it with more links (a larger `topology`, ideally all-to-all), or with --observe 1m, or with --simulate.',
     '    at: mine.yaml:16:24',
     '  detection_time{detector:fixed} p(99) < 1s cannot be decided: no node crashes in scored time. Add a crash, or remove the threshold.',
     '    at: mine.yaml:18:37',
@@ -60,10 +60,20 @@ test('says how much observed time a threshold needs, as run does in its warnings
   ]);
 });
 
+test('a simulation is validated at its automatic length', async () => {
+  // The rate of a fixed timeout would be calculated.
+  const adaptive = scenario.replace(/\{ use: fixed.*/, 'phi');
+  const cwd = folderWith(adaptive.replace(/ {2}false_positives:.*/s, ''));
+  const { stdout } = await flatline(['validate', './mine.yaml', '--simulate', '--json'], { cwd });
+  expect(JSON.parse(stdout)).toMatchObject([
+    { trials: expect.toSatisfy((trials) => trials >= 45), warnings: [] },
+  ]);
+});
+
 test('suggests enough observed time', async () => {
   const cwd = folderWith(scenario.replace(/ {2}"detection_time.*\n/, ''));
   const { stdout } = await flatline(['validate', './mine.yaml'], { cwd });
-  const flags = /--observe \S+(?=\.$)/m.exec(stdout)![0].split(' ');
+  const flags = /--observe \S+(?=,)/.exec(stdout)![0].split(' ');
   const longer = ['run', './mine.yaml', '--simulate', '--reporter', 'json', ...flags];
   expect((await flatline(longer, { cwd })).stderr).not.toContain('warning: ');
 });

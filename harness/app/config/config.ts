@@ -22,7 +22,11 @@ import { didYouMean } from '../../base/util/suggest.ts';
 import { readTextFile } from '../../base/util/text-files.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { loadBuiltInSuites, type ScenarioSuite, suiteHasRunOptions } from '../../run/scenario/find.ts';
-import { inconclusivePolicySchema, runOptionDefinitions } from './run-options.ts';
+import {
+  DEFAULT_INCONCLUSIVE_POLICY,
+  inconclusivePolicySchema,
+  runOptionDefinitions,
+} from './run-options.ts';
 
 const PROJECT_NAME_PATTERN = /^[A-Za-z][A-Za-z0-9_-]{0,39}$/;
 /** Matches a system that is a file: its extension comes before any settings. */
@@ -92,8 +96,8 @@ export const configFileSchema = z.strictObject({
       'Number of runs to keep, or `all` (default: 20 live and 20 simulated). Older runs are deleted after each run, unless they were given a `--name`.',
     ),
   inconclusive: inconclusivePolicySchema
-    .default('warn')
-    .describe('How to treat inconclusive checks (default: warn).'),
+    .default(DEFAULT_INCONCLUSIVE_POLICY)
+    .describe('How to treat inconclusive checks (default: fail).'),
   thresholds: thresholdsSchema,
 });
 

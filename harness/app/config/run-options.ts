@@ -274,3 +274,5 @@ export const runOptionDefinitions = {
  * run.
  */
 export const inconclusivePolicySchema = z.enum(['pass', 'warn', 'fail']);
+
+export const DEFAULT_INCONCLUSIVE_POLICY = 'fail';

@@ -72,6 +72,11 @@ export interface Threshold extends ThresholdCondition {
    * may not measure the threshold's metric.
    */
   readonly shared?: true;
+  /**
+   * Set on a shared threshold that applies elsewhere in the run, but not to all of this scenario. It is skipped
+   * `for other subjects` than those that have its metric, or `unless measured` if no planned fault concerns it.
+   */
+  readonly skipped?: 'for other subjects' | 'unless measured';
   /** Set if the limit is timed for one configuration of a sweep: the label of that configuration. */
   readonly configuration?: string;
   /** The key path of the threshold in its file, starting with `thresholds`. */

@@ -5,7 +5,7 @@ export const EXIT_CODES = {
   ok: 0,
   /** A check failed, a comparison found a regression, or `tune` recommends changing the settings. */
   failed: 1,
-  /** A check is inconclusive and `--inconclusive fail` is set. */
+  /** A check is inconclusive. */
   inconclusive: 2,
   /** The run is invalid, so no conclusions can be drawn from it. */
   invalid: 3,

@@ -32,7 +32,7 @@ export async function search(
     ...flags,
   ];
   const { exitCode, stdout, stderr } = await flatline(args, { cwd });
-  expect(exitCode, stderr).toBeLessThan(2);
+  expect(exitCode, stderr).toBeLessThanOrEqual(2);
   const { checks } = readLatestResult(cwd).scenarios[0]!;
   return { exitCode, output: stdout.replaceAll(/\s+/g, ' '), checks };
 }

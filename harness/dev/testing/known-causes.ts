@@ -34,3 +34,9 @@ export function simulateTwoCrashes(entries: string, flags: readonly string[] = [
   const source = crashesWith("Math.random() < 0.7 ? 'the old crash' : 'a new crash'");
   return simulate(source, ['reset-mid-ping', '--trials', '6', '--known-failures', entries, ...flags], cwd);
 }
+
+/** Returns the arguments that accept the checks which an accepted crash left untested. */
+export function readAcceptanceOfUntested(stdout: string): string[] {
+  const [, entries = ''] = /to accept that too +--known-failures "?([^\s"]+)/.exec(stdout) ?? [];
+  return ['--known-failures', entries];
+}

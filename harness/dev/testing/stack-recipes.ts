@@ -23,7 +23,7 @@ export async function createRecipeProject(
 }
 
 export async function expectRecipeToPass(cwd: string, scenarios: readonly string[]): Promise<void> {
-  const { exitCode, stderr } = await simulate(cwd, ...scenarios, '--inconclusive', 'fail');
+  const { exitCode, stderr } = await simulate(cwd, ...scenarios);
   expect(exitCode, stderr).toBe(0);
   const { failures = [], skipped = [] } = readLatestResult(cwd);
   expect({ failures, skipped }, stderr).toEqual({ failures: [], skipped: [] });

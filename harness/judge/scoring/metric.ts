@@ -67,11 +67,6 @@ export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
    * accept writes.
    */
   readonly ofWrites?: true;
-  /**
-   * Set if only some subjects have this metric. A threshold from the config file then has nothing to check
-   * for the other subjects.
-   */
-  readonly ofSomeSubjects?: true;
   /** Set if the metric is measured only over whole trials, so a threshold with a `phase` tag fails. */
   readonly wholeTrials?: true;
   /**

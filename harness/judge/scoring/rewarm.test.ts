@@ -15,7 +15,8 @@ test.each([
   [901, 1, 'inconclusive'],
 ])('%i of 1000 ms in rewarm give %i warnings, and turn a pass into %s', (rewarming, warnings, verdict) => {
   const times = { uptime: 1000, rewarming };
-  expect(warnOfRewarm([times])).toHaveLength(warnings);
+  expect(warnOfRewarm([times], [AT_MOST_TWO])).toHaveLength(warnings);
+  expect(warnOfRewarm([times], [])).toHaveLength(verdict ? 1 : 0);
   expect(judgeRewarmedCount(AT_MOST_TWO, { value: 2 }, times)?.verdict).toBe(verdict);
   expect(judgeRewarmedCount(AT_MOST_TWO, { value: 3 }, times)).toBeUndefined();
 });

@@ -34,10 +34,20 @@ export function measureRewarm(view: PairScoringContext): RewarmTimes {
   return { uptime, rewarming: uptime - counted };
 }
 
-/** @param rows the times of each configuration */
-export function warnOfRewarm(rows: readonly RewarmTimes[]): ResultWarning[] {
+/**
+ * Warns if `rewarm` leaves almost no time scored, or less than half of it for a limit on a count of false
+ * positives. A rate states its scored time.
+ * @param rows the times of each configuration
+ */
+export function warnOfRewarm(
+  rows: readonly RewarmTimes[],
+  thresholds: readonly Threshold[],
+): ResultWarning[] {
   const fraction = findMax([0, ...rows.map(computeRemovedFraction)]);
-  if (fraction <= MAX_UNREPORTED_FRACTION) return [];
+  const maxFraction = thresholds.some(limitsFalsePositiveCount)
+    ? MAX_UNREPORTED_FRACTION
+    : MAX_FRACTION_FOR_PASS;
+  if (fraction <= maxFraction) return [];
   return [{ id: 'long-rewarm', message: describeRemovedTime(fraction), advice: REMEDY }];
 }
 
@@ -51,7 +61,7 @@ export function judgeRewarmedCount(
   times: RewarmTimes,
 ): PredeterminedVerdict | undefined {
   const fraction = computeRemovedFraction(times);
-  if (!threshold.metric.startsWith('false_positives') || fraction <= MAX_FRACTION_FOR_PASS) return undefined;
+  if (!limitsFalsePositiveCount(threshold) || fraction <= MAX_FRACTION_FOR_PASS) return undefined;
   const { verdict, why } = judgeThreshold(threshold, estimate);
   if (verdict !== 'pass') return undefined;
   return {
@@ -59,6 +69,10 @@ export function judgeRewarmedCount(
     why: `${why}, but ${describeRemovedTime(fraction)}; ${REMEDY}`,
     moreObservedTime: Number.POSITIVE_INFINITY,
   };
+}
+
+function limitsFalsePositiveCount({ metric }: Threshold): boolean {
+  return metric.startsWith('false_positives');
 }
 
 function computeRemovedFraction({ uptime, rewarming }: RewarmTimes): number {

@@ -58,7 +58,7 @@ test('a renamed file runs one trial of its own system, from the command line and
   expect(red.checks.flatMap(({ ends = [] }) => ends.map(({ end }) => end))).toEqual(['client']);
 
   writeTestFiles(cwd, { 'feed.mjs': FIXED });
-  expect((await flatline(['run', '--inconclusive', 'fail', ...OUT], { cwd })).exitCode).toBe(0);
+  expect((await flatline(['run', ...OUT], { cwd })).exitCode).toBe(0);
   expect((await run({ scenario })).failures).toEqual([]);
 });
 
@@ -72,7 +72,7 @@ test('a file names its detector, and a flag replaces it', async () => {
   expect(readLatestResult(cwd).scenarios[0].checks.find(({ verdict }) => verdict === 'fail').why).toContain(
     why,
   );
-  const replaced = ['run', '-d', 'fixed', '--simulate', '--inconclusive', 'fail', ...OUT];
+  const replaced = ['run', '-d', 'fixed', '--simulate', ...OUT];
   expect((await flatline(replaced, { cwd })).exitCode).toBe(0);
 });
 
@@ -98,6 +98,6 @@ faults:
   - { fault: reset, from: client, to: server, ways: both, at: 1s, for: 1ms }
 `,
   });
-  expect((await flatline(['run', '--inconclusive', 'fail', ...OUT], { cwd })).exitCode).toBe(0);
+  expect((await flatline(['run', ...OUT], { cwd })).exitCode).toBe(0);
   expect(readLatestResult(cwd).scenarios[0]).toMatchObject({ name: 'chaos', trialCount: { completed: 1 } });
 });

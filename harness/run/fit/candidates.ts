@@ -3,6 +3,7 @@
 import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
+import { rejectInvalidGrid } from '../../judge/candidates/grid-problems.ts';
 import {
   formatConfigurationLabel,
   formatWrittenParams,
@@ -13,7 +14,6 @@ import { formatDetectorParamValues } from '../../judge/candidates/param-values.t
 import { formatDetectorReference } from '../../judge/candidates/reference.ts';
 import { listFreeAxes, type SearchSubject } from '../../judge/scoring/margins/ranges.ts';
 import type { DetectorFit } from '../../judge/tuning/search/fit-detector.ts';
-import { rejectInvalidGrid } from './grid-problems.ts';
 
 export interface FittedCandidate {
   readonly candidate: Candidate;

@@ -62,7 +62,7 @@ test('a rule that was not judged is named, and fails no run', async () => {
     ),
     'short.yaml': { stretch: false, warmup: '1s', phases },
   });
-  const flags = ['--system', './leaky.mjs', '--inconclusive', 'fail', ...FLAGS, ...JSON_REPORTER_ONLY_FLAGS];
+  const flags = ['--system', './leaky.mjs', ...FLAGS, ...JSON_REPORTER_ONLY_FLAGS];
   const { exitCode } = await flatline(['run', './short.yaml', ...flags], { cwd });
   expect(exitCode).toBe(0);
   const [{ heldRules, uncheckedRules }] = readLatestResult(cwd).scenarios;

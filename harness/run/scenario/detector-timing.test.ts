@@ -1,7 +1,6 @@
 /** The verdicts of the suite `ci`. */
 import { describe, expect, test } from 'vitest';
 import { defineDetector } from '../../base/detector.ts';
-import { createModuleSource } from '../../base/util/source-file.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { findSuite } from './find.ts';
@@ -66,17 +65,4 @@ test('each detector has its own deadline, and a misfit is explained', async () =
     { condition: 'n1 suspected by all within 50s of crash', verdict: 'pass' },
     { why: expect.stringContaining('1 h does not fit a heartbeat every 1 s'), verdict: 'fail' },
   ]);
-});
-
-test.each([
-  ['ci-crash', 1],
-  ['ci-partition', 0],
-])('a limit on detection time for the whole suite gives %s %i more checks', async (name, count) => {
-  const source = createModuleSource('run()', {});
-  const imposed = [{ thresholds: { detection_time: 'p(99) < 6s' }, source, at: [] }];
-  const { checks } = await scoreSimulatedScenario(name, {
-    detectors: parseDetectorInputs(['phi'], '.'),
-    imposed,
-  });
-  expect(checks.filter(({ shared }) => shared)).toHaveLength(count);
 });

@@ -4,10 +4,8 @@ const system = './heartbeat.mjs';
 // To fail only on new failures, add the entries that those which you cannot fix yet print.
 const knownFailures: string[] = [];
 
-// flatline exits 1 if a scenario fails.
+// flatline exits 1 if a scenario fails, and 2 if it is inconclusive.
 export default defineConfig({
-  // It exits 2 if a check could not be decided, as for a client that never logged in.
-  inconclusive: 'fail',
   projects: [
     // The whole suite in virtual time, which does not wait for your timers.
     { name: 'heartbeat', system, suite: 'connection', cluster: 'simulated', knownFailures },

@@ -1,4 +1,4 @@
-# Fails if a check fails, a metric regresses, or a part of the baseline cannot be compared.
+# Fails if a check fails or is inconclusive, a metric regresses, or a part of the baseline cannot be compared.
 # `npx --no` runs the project's own flatline, and never installs a package of that name from the registry.
 name: flatline
 on:

@@ -11,6 +11,9 @@ import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { PairScore, PairScoringContext } from '../observation.ts';
 import { findLongestRandomFaultDuration } from '../random-faults.ts';
 
+/** A time block lasts at least this many heartbeat intervals. */
+export const MIN_BLOCK_INTERVALS = 10;
+
 /** A span of scored time, cut into blocks of about equal length. */
 export class TimeBlockGrid {
   readonly #from: Ms;
@@ -101,7 +104,7 @@ export class TimeBlockGrid {
  */
 export function computeBlockLength(plan: TrialPlan): Ms {
   return Math.max(
-    10 * plan.scenario.heartbeat.interval,
+    MIN_BLOCK_INTERVALS * plan.scenario.heartbeat.interval,
     findLongestFaultDuration(plan),
     findLongestRandomFaultDuration(plan),
   );

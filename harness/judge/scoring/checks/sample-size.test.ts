@@ -122,7 +122,7 @@ test.each([
   [
     'false_positive_rate',
     '< 1/h',
-    /^false_positive_rate < 1\/h needs 3 link-hours without .*; this run has 30 link-seconds\. Run it with --simulate 1h\.$/,
+    /^false_positive_rate < 1\/h needs 3 link-hours without .*; this run has 30 link-seconds, so it cannot pass\. Run it with --simulate 1h\.$/,
   ],
   ['false_positive_rate', '< 1/400d', /would take more than 1000000 trials, so make the phases longer/],
   [
@@ -135,7 +135,7 @@ test.each([
   ['missed', '<= 0', /has nothing to count: no crashed node restarts/],
   ['undetected', '<= 0', /has nothing to count: no node crashes/],
   ['false_positives{cause:partition}', '<= 0', /has nothing to count: no link is partitioned/],
-  ['query_accuracy', '> 99%', /needs 299 independent time blocks; this run has 10\./],
+  ['query_accuracy', '> 99%', /needs 299 independent time blocks; this run has 10,/],
   ['query_accuracy', '> 70%', undefined],
   ['false_positives', '<= 3', undefined],
   ['false_positive_rate', '< 500/h', undefined],
@@ -147,11 +147,13 @@ test.each([
 test('counts crashes in the phase that the tag selects', () => {
   const thresholds = { detection_time: 'p(99) < 1s' };
   expect(messagesFor({ phases: crashes, thresholds })).toEqual([
-    expect.stringMatching(/needs 299 crashes; this run has 12\. Run it with --simulate 13m\.$/),
+    expect.stringMatching(
+      /needs 299 crashes; this run has 12, so it cannot pass\. Run it with --simulate 13m\.$/,
+    ),
   ]);
   expect(messagesFor({ phases: crashes, trials: 25, thresholds })).toEqual([]);
   expect(messagesFor({ phases: crashes, thresholds: { already_suspected: '< 5%' } })).toEqual([
-    expect.stringMatching(/needs 52 crashes; this run has 12\./),
+    expect.stringMatching(/needs 52 crashes; this run has 12,/),
   ]);
   expect(
     messagesFor({ phases: crashes, thresholds: { 'detection_time{phase:calm}': 'p(50) < 1s' } }),

@@ -206,3 +206,8 @@ export function extractMetricId(threshold: string): string {
   const [name = ''] = /[\w-]+/.exec(threshold) ?? [];
   return metricAliases.get(name) ?? name;
 }
+
+/** Whether a shared threshold has the metric and the `detector` tag of a value of `--threshold`. */
+export function isThresholdOfFlag({ shared, metric, tags }: Threshold, text: string): boolean {
+  return shared === true && metric === extractMetricId(text) && tags.detector === extractDetectorTag(text);
+}

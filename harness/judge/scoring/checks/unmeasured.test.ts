@@ -65,11 +65,11 @@ test.each([
 });
 
 describe('a threshold that the subject has no metric for', () => {
-  function verdicts(body: Record<string, string>, subject: object | undefined, shared: boolean) {
+  function verdicts(body: Record<string, string>, subject: object | undefined, marks: object) {
     const { thresholds } = readThresholds(body, { phases: [] });
     const candidate = { label: 'own', detector: 'own', pattern: subject };
     return evaluateThresholds(
-      thresholds.map((threshold) => ({ ...threshold, where: 'test', ...(shared && { shared }) })),
+      thresholds.map((threshold) => ({ ...threshold, where: 'test', ...marks })),
       candidate,
       () => buildTestEvidence(),
       { candidate, cluster: 'real', hasWrites: false, isPartial: false, plansCrashes: () => true },
@@ -79,13 +79,16 @@ describe('a threshold that the subject has no metric for', () => {
   const DISAGREEMENT = { disagreement: '< 1%' };
 
   test.each([
-    ['writes of a detector', WRITES, undefined, []],
-    ['writes of a system without a client', WRITES, { ...pattern, hasClient: false }, []],
-    ['writes of a system whose client never wrote', WRITES, pattern, ['fail']],
-    ['disagreement without a pattern', DISAGREEMENT, undefined, ['inconclusive']],
-    ['memory per peer of a system', { state_bytes: '< 1MB' }, pattern, ['fail']],
-  ])('%s: fails in a scenario file, but not always in a configuration', (_, body, subject, expected) => {
-    expect(verdicts(body, subject, false)).toEqual(['fail']);
-    expect(verdicts(body, subject, true)).toEqual(expected);
+    ['writes of a detector', WRITES, undefined, false],
+    ['writes of a system without a client', WRITES, { ...pattern, hasClient: false }, false],
+    ['writes of a system whose client never wrote', WRITES, pattern, true],
+    ['disagreement without a pattern', DISAGREEMENT, undefined, false],
+    ['memory per peer of a system', { state_bytes: '< 1MB' }, pattern, false],
+  ])('%s: fails in a scenario file, and in a config file only if it applies', (_, body, subject, applies) => {
+    expect(verdicts(body, subject, {})).toEqual(['fail']);
+    expect(verdicts(body, subject, { shared: true })).toEqual([applies ? 'fail' : 'inconclusive']);
+    expect(verdicts(body, subject, { shared: true, skipped: 'for other subjects' })).toEqual(
+      applies ? ['fail'] : [],
+    );
   });
 });

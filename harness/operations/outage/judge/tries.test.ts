@@ -161,6 +161,14 @@ test.each([
   expect(judgeMaxDowntime(tries, 10_000)).toEqual({ verdict, why: expect.stringMatching(why) });
 });
 
+test.each([
+  [[0, 0, 0], 'pass'],
+  [[0, 900, 0], 'fail'],
+])('tries of %j, where no downtime is expected: %s', (times, verdict) => {
+  const tries = times.map((failed) => ({ failed, trouble: failed, error: 100, later: 0 }) as OutageTryResult);
+  expect(judgeMaxDowntime(tries, 0).verdict).toBe(verdict);
+});
+
 test('each try has its own lost writes, and not those of later tries', () => {
   const path = join(createTestFolder(), 'writes.journal');
   const journal = new JournalWriter(path);

@@ -356,6 +356,7 @@ export function judgeDowntimeThreshold(
 /**
  * Judges a limit on downtime that every single try must meet. The verdict is exact for these tries. A pass
  * also states what fraction of other failovers could still exceed the limit, given the number of tries.
+ * @param limit 0 declares that no downtime is expected, so that a fault without any effect passes
  */
 export function judgeMaxDowntime(
   tries: readonly OutageTryResult[],
@@ -376,10 +377,13 @@ export function judgeMaxDowntime(
     };
   if (tries.length === 0 || tries.some(({ isLonger }) => isLonger))
     return { verdict: 'inconclusive', why: 'the measurement was stopped before writes recovered' };
-  if (tries.every(({ trouble, noticed, lost }) => trouble === 0 && noticed === undefined && !lost?.total))
+  const hadNoEffect = tries.every(
+    ({ trouble, noticed, lost }) => trouble === 0 && noticed === undefined && !lost?.total,
+  );
+  if (hadNoEffect && limit > 0)
     return {
       verdict: 'inconclusive',
-      why: 'no write failed or was delayed: check that --break targets the node that accepts writes',
+      why: 'no write failed or was delayed: check that --break targets the node that accepts writes, or pass --max 0 if you expect no downtime',
     };
   // The 95% upper bound on the fraction of failovers that exceed the limit, given that none of the tries did.
   const maxExceedingFraction = 1 - 0.05 ** (1 / tries.length);

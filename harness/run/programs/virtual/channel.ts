@@ -14,6 +14,8 @@ export const CHANNEL_DESCRIPTOR = 3;
 export interface TrialOrder {
   readonly folder: string;
   readonly eventLog?: EventLogOrder | undefined;
+  /** Asks for the number of simulated events in the outcome. */
+  readonly countsEvents?: true;
 }
 
 /** Asks for the whole event log, which is slower to record than its summary. */
@@ -25,7 +27,7 @@ export interface EventLogOrder {
 }
 
 export type VirtualTrialOutcome =
-  | { readonly how: 'complete'; readonly opening?: readonly OpeningStep[] }
+  | { readonly how: 'complete'; readonly opening?: readonly OpeningStep[]; readonly events?: number }
   /** The scenario cannot apply to the system. */
   | { readonly how: 'skipped'; readonly reason: string }
   | { readonly how: 'failed'; readonly error: ErrorDetails };

@@ -138,6 +138,17 @@ export class VirtualTrialPool {
     }
   }
 
+  /** Runs a trial that belongs to no run, and counts its events. Returns undefined unless it completes. */
+  async countEvents(plan: TrialPlan): Promise<number | undefined> {
+    const folder = this.#createScratchPath();
+    try {
+      const outcome = await this.#runWhenFree(plan, { folder, countsEvents: true }, () => undefined);
+      return outcome.how === 'complete' ? outcome.events : undefined;
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
   /** Like `simulateTrial`, but also records every message. */
   async simulateWithMessages(
     plan: TrialPlan,

@@ -21,7 +21,7 @@ import { ProgramSimulation, type SimulationHost } from './simulation.ts';
  * @throws any other error, which leaves the state of this process unknown
  */
 export async function runVirtualTrial(
-  { folder, eventLog }: TrialOrder,
+  { folder, eventLog, countsEvents }: TrialOrder,
   host: SimulationHost,
 ): Promise<VirtualTrialOutcome> {
   const plan = readTrialPlan(folder);
@@ -35,12 +35,14 @@ export async function runVirtualTrial(
   restoreResolution();
   clearPerformanceTimeline();
   const simulation = new ProgramSimulation(plan, folder, host, eventLog);
+  let events = 0;
+  if (countsEvents) simulation.watchSteps(() => events++);
   try {
-    if (cluster) return await simulation.run(cluster.runVirtualSystemTrial);
-    const countsCalls = process.features.inspector && listCallWindows(plan).length > 0;
-    return await (countsCalls
+    const countsCalls = !cluster && process.features.inspector && listCallWindows(plan).length > 0;
+    const outcome = await (countsCalls
       ? runCountedTrial(simulation, host)
-      : simulation.run(runVirtualConnectionTrial));
+      : simulation.run(cluster?.runVirtualSystemTrial ?? runVirtualConnectionTrial));
+    return countsEvents && outcome.how === 'complete' ? { ...outcome, events } : outcome;
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
     return { how: 'failed', error: error.details };

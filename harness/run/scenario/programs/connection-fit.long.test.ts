@@ -73,7 +73,7 @@ test.each([
   ['fails once it is logged in', "export const answer = () => 'welcome';", 1],
 ])('a client without a heartbeat %s', async (_, more, expected) => {
   const source = buildQuietClient({ onOpen: "socket.send('login heart-beat:10');", more });
-  const { exitCode, result } = await run(source, 'silent', '--inconclusive', 'fail');
+  const { exitCode, result } = await run(source, 'silent');
   expect(exitCode).toBe(expected);
   expect(/Detection was not tested.*`answer`.*`watchers`/.test(formatRunHeadline(result))).toBe(
     expected === 2,

@@ -40,7 +40,8 @@ test('a crash shows its stack, lets the other scenarios run, and can be accepted
   expect(stdout).not.toContain('hunter22');
 
   const accepted = await flatline([...args, '--known-failures', 'no-crash'], { cwd });
-  expect(accepted.exitCode).toBe(0);
+  // The crash leaves the other checks of its trial untested.
+  expect(accepted.exitCode).toBe(2);
   expect(
     readLatestResult(cwd)
       .scenarios.flatMap(({ checks }) => checks)

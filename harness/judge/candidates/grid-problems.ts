@@ -4,7 +4,7 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { isObjectDetector } from '../../judge/candidates/kinds.ts';
+import { isObjectDetector } from './kinds.ts';
 
 export function rejectInvalidGrid(definition: DetectorDefinition, candidate: Candidate, interval: Ms): void {
   const problem = findGridProblem(definition, candidate, interval);

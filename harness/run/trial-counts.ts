@@ -1,0 +1,69 @@
+/**
+ * Chooses the automatic length of a simulation. It never depends on a clock, so every machine, shard and later
+ * run gets the same. Unless detectors are fitted, it does not depend on the other scenarios of the run either.
+ */
+import type { PlannedScenario } from '../base/model/planned-scenario.ts';
+import { findMax } from '../base/stats/arrays.ts';
+import {
+  computeBudgetFactor,
+  computeRankingFactor,
+  computeThresholdsFactor,
+  countTurns,
+  estimateCostInHeartbeats,
+  MAX_UNASKED_RANKING_HEARTBEATS,
+  MIN_TRIALS,
+  scaleTrials,
+} from './fit/exposure.ts';
+import { groupScenariosToFit } from './fit/groups.ts';
+
+/** A budget that nobody wrote only names a winner, which is worth a few seconds. A judgement call. */
+const MAX_DEFAULT_BUDGET_HEARTBEATS = 3_000_000;
+
+/** Gives each scenario with an automatic length the trials that its budget and its thresholds need. */
+export async function applyAutomaticTrialCounts(
+  scenarios: readonly PlannedScenario[],
+): Promise<PlannedScenario[]> {
+  const groups = groupScenariosToFit(scenarios);
+  const factors = new Map<PlannedScenario, number>();
+  for (const members of groups) {
+    const factor = computeRankingFactor(members, groups.length);
+    for (const planned of members) factors.set(planned, factor);
+  }
+  const lengthened: PlannedScenario[] = [];
+  for (const planned of scenarios) {
+    const { withTrials, repeats, scenario } = planned;
+    if (!withTrials || (repeats !== undefined && !factors.has(planned))) {
+      lengthened.push(planned);
+      continue;
+    }
+    const needed =
+      scenario.recording?.trialsPerPass ??
+      (planned.virtualTime
+        ? await countProgramTrials(planned)
+        : scaleTrials(planned, factors.get(planned) ?? computeDetectorFactor(planned)));
+    lengthened.push(needed > scenario.trials / countTurns(planned) ? await withTrials(needed) : planned);
+  }
+  return lengthened;
+}
+
+function computeDetectorFactor(planned: PlannedScenario): number {
+  const cost = estimateCostInHeartbeats(planned) * countTurns(planned);
+  const maxForBudget = planned.budget === undefined ? MAX_DEFAULT_BUDGET_HEARTBEATS / cost : Infinity;
+  const needed = findMax([
+    computeThresholdsFactor(planned, 'ranking'),
+    Math.min(computeBudgetFactor([planned]), maxForBudget),
+    MIN_TRIALS / planned.scenario.trials,
+  ]);
+  return Math.min(needed, MAX_UNASKED_RANKING_HEARTBEATS / cost);
+}
+
+/** Trials of programs are dear, so they get only what a threshold or a written budget needs. */
+async function countProgramTrials(planned: PlannedScenario): Promise<number> {
+  const forBudget = planned.budget === undefined ? 0 : computeBudgetFactor([planned]);
+  const factor = Math.max(computeThresholdsFactor(planned, 'ranking'), forBudget);
+  const needed = scaleTrials(planned, factor);
+  const turns = countTurns(planned);
+  if (needed <= planned.scenario.trials / turns) return needed;
+  const { countAffordableTrials } = await import('./programs/virtual/affordable-trials.ts');
+  return Math.min(needed, await countAffordableTrials(planned, turns));
+}
