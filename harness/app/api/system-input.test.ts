@@ -26,6 +26,24 @@ test('accepts the copy of a file that a test runner loads', async () => {
   expect(resolve(await toSpec(copy))).toBe(STAR_FILE);
 });
 
+test('accepts patterns from another realm, in which Jest loads the file', async () => {
+  const folder = createTestFolder();
+  const flatline = pathToFileURL(join(packageRoot(), 'harness/index.ts')).href;
+  writeTestFiles(folder, {
+    'realm.mjs': `import { runInNewContext } from 'node:vm';
+      import { defineSystem, logLines } from '${flatline}';
+      const Pattern = import.meta.url.endsWith('?jest') ? runInNewContext('RegExp') : RegExp;
+      export default defineSystem({
+        settings: {},
+        model: () => ({ interval: 100, use: 'fixed', with: { timeout: 500 } }),
+        log: logLines({ suspicion: 'down', suspect: [Pattern('(?<peer>.+) down')], trust: [Pattern('(?<peer>.+) up')] }),
+        run: { members: 2, start: () => [{ command: ['a'], ready: Pattern('ready') }] },
+      });`,
+  });
+  const { default: system } = await import(`${pathToFileURL(join(folder, 'realm.mjs')).href}?jest`);
+  expect(await toSpec(system)).toMatch(/realm\.mjs$/);
+});
+
 test('rejects a system that is not the default export, even if only its command differs', async () => {
   const folder = createTestFolder();
   const flatline = pathToFileURL(join(packageRoot(), 'harness/index.ts')).href;

@@ -1,4 +1,5 @@
 /** Converts the systems that a caller passes to `run()` to the syntax of `--system`, and finds their rows. */
+
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative } from 'node:path';
 import type { ESTree } from 'rolldown/utils';
@@ -10,6 +11,7 @@ import {
   listSyntaxNodes,
   parseSourceFile,
 } from '../../base/util/loading/syntax.ts';
+import { isRegExp } from '../../base/util/objects.ts';
 import { hasConnectionRole } from '../../catalogue/systems/connection/describe.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
@@ -97,7 +99,7 @@ function summarizeSystem(system: System): string {
   const { title: _title, writtenPath: _path, ...fields } = system;
   const processes = system.run && buildFirstNodeProcesses(system, getDefaultSettingValues(system));
   return JSON.stringify([fields, processes], (_key, value: unknown) =>
-    value instanceof RegExp ? String(value) : value,
+    isRegExp(value) ? String(value) : value,
   );
 }
 

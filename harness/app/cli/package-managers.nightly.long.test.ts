@@ -95,7 +95,20 @@ test('run() loads files in Jest, and virtual time starts after tsx', { timeout: 
     'heartbeat.ts': HEARTBEAT,
     'detector.ts': readFileSync(new URL('./templates/detector.ts', import.meta.url), 'utf8'),
     'scenario.mjs': `export default { name: 'mine', duration: '20s', faults: [{ fault: 'crash', node: 'n1', at: '5s' }] };`,
+    'cluster.mjs': `import { defineSystem, logLines } from 'flatline';
+      export default defineSystem({
+        settings: {},
+        model: () => ({ interval: 100, use: 'fixed', with: { timeout: 500 } }),
+        log: logLines({ suspicion: 'down', suspect: [/(?<peer>\\S+) down/], trust: [/(?<peer>\\S+) up/] }),
+        run: { members: 2, start: () => [{ command: ['node', 'member.mjs'], ready: /ready/ }] },
+      });`,
+    'member.mjs': "console.log('ready');\nsetInterval(() => {}, 1000);",
     'files.test.mjs': `import { run } from 'flatline';
+      import cluster from './cluster.mjs';
+      test.each([[cluster], ['./cluster.mjs']])('a cluster', async (system) => {
+        const result = await run({ scenario: { duration: '5s' }, system, simulate: true, jobs: 1 });
+        expect(result.json.scenarios[0].trialCount.completed).toBeGreaterThan(0);
+      }, 200_000);
       test('files', async () => {
         const result = await run({ scenario: './scenario.mjs', detectors: ['./detector.ts'], simulate: '1m', jobs: 1 });
         expect(result.failures).toEqual([]);

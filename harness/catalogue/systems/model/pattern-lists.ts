@@ -1,4 +1,5 @@
 /** Checks the lists of patterns in a definition, which is not always type-checked. */
+import { isRegExp } from '../../../base/util/objects.ts';
 
 /**
  * Throws unless the value is absent or a list of regular expressions.
@@ -6,8 +7,8 @@
  */
 export function assertPatternList(field: string, value: unknown): void {
   if (value === undefined || value === null) return;
-  if (value instanceof RegExp) throw new TypeError(`${field} must be a list of patterns: write [${value}]`);
-  if (Array.isArray(value) && value.every((pattern) => pattern instanceof RegExp)) return;
+  if (isRegExp(value)) throw new TypeError(`${field} must be a list of patterns: write [${value}]`);
+  if (Array.isArray(value) && value.every(isRegExp)) return;
   throw new TypeError(
     `${field} must be a list of regular expressions: write each between slashes, as in [/some words/], not in quotes`,
   );

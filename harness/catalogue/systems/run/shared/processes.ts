@@ -2,8 +2,10 @@
  * Builds the processes of a real system's node, and writes the settings under test into the system's settings
  * file.
  */
+
 import { redactProgramError } from '../../../../base/secrets/hide.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
+import { isRegExp } from '../../../../base/util/objects.ts';
 import { runDefinitionCode } from '../../files/definitions.ts';
 import { getDefaultSettingValues, type SettingValues, type System } from '../../model/define.ts';
 import { applySettingChanges } from '../../settings/write.ts';
@@ -22,7 +24,7 @@ export function buildNodeProcesses(
     throw new TypeError(
       'run.start() must return a list like [{ command: ["program", "--flag"], ready: /ready/ }]',
     );
-  if (!processes.every(({ ready }: NodeProcessSpec) => ready instanceof RegExp))
+  if (!processes.every(({ ready }: NodeProcessSpec) => isRegExp(ready)))
     throw new TypeError(
       `each process that run.start() returns for ${node.name} needs one regular expression as ready: write ready: /listening/, without quotes or brackets`,
     );

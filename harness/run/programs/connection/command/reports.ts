@@ -1,5 +1,7 @@
 /** Turns the lines and the exits of a role that is a command into calls of `up()` and `down()`. */
+
 import { stripVTControlCharacters } from 'node:util';
+import { isRegExp } from '../../../../base/util/objects.ts';
 import type {
   ConnectionCommand,
   ConnectionContext,
@@ -45,7 +47,7 @@ export class CommandReports {
     const line = stripVTControlCharacters(printed);
     const { up, down } = this.#definition;
     // `down` comes first, because /connected/ also matches "disconnected".
-    const lost = down instanceof RegExp ? matchGroups(down, line) : undefined;
+    const lost = isRegExp(down) ? matchGroups(down, line) : undefined;
     const connected = up && matchGroups(up, line);
     if (lost) this.#reportDown(lost['peer'] ?? '', line, lost['planned'] !== undefined);
     else if (connected) {
