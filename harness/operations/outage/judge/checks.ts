@@ -20,6 +20,7 @@ import {
   type OutageTryResult,
 } from './tries.ts';
 import type { UnfinishedOutageTry } from './unfinished.ts';
+import type { OutageWriteLoss } from './write-loss.ts';
 
 export interface OutageLimits {
   /** The longest write downtime that any single try may have. */
@@ -49,11 +50,13 @@ export function getLongestAcceptedOutage({ max = 0, threshold }: OutageLimits): 
 
 /**
  * Checks the tries of one configuration against the limits. Returns no checks if the user set no limit.
+ * @param writeLosses This configuration's tries that lost writes.
  * @param unfinished This configuration's try that was in progress when the measurement ended, if any.
  */
 export function checkOutageLimits(
   { name, tries }: OutageConfigurationResult,
   recording: OutageLimits & Pick<RecordedOutageTries, 'readFailure' | 'pace'>,
+  writeLosses: readonly OutageWriteLoss[],
   unfinished?: UnfinishedOutageTry,
 ): OutageCheck[] {
   const { max, threshold, maxLost, readFailure, pace } = recording;
@@ -99,7 +102,11 @@ export function checkOutageLimits(
   }
   if (maxLost !== undefined) {
     const interruption = !hasTimeLimit && recovery?.verdict === 'inconclusive' ? [recovery] : [];
-    add(`the limit of ${formatWriteCount(maxLost, 'lost')}`, [...interruption, losses]);
+    add(`the limit of ${formatWriteCount(maxLost, 'lost')}`, [
+      ...interruption,
+      ...judgeOngoingLoss(writeLosses),
+      losses,
+    ]);
   }
   return checks;
 }
@@ -195,6 +202,14 @@ function failIfOverLimit({ number, failed }: UnfinishedOutageTry, max: Ms, pace:
   if (failed - 2 * pace <= max) return undefined;
   const why = `trial ${number} did not finish, but its write downtime had reached ${formatMeasuredSeconds(failed, { decimals: 1 })}`;
   return { verdict: 'fail', why };
+}
+
+/** A loss that had not ended is only a lower bound, which cannot pass a limit. */
+function judgeOngoingLoss(losses: readonly OutageWriteLoss[]): Judgement[] {
+  const ongoing = losses.find(({ wasOngoing }) => wasOngoing);
+  if (!ongoing) return [];
+  const why = `writes were still being lost at the end of trial ${ongoing.trialNumber}, so increase --calm`;
+  return [{ verdict: 'inconclusive', why }];
 }
 
 function judgeLosses(

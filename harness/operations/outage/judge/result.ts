@@ -83,7 +83,12 @@ export function computeOutageResult(recording: OutageMeasurement, journal: Journ
     ...(unfinished && { unfinished }),
     reasons,
     checks: figures.settings.flatMap((setting, i) =>
-      checkOutageLimits(setting, recording, i === nextSetting ? unfinished : undefined),
+      checkOutageLimits(
+        setting,
+        recording,
+        losses.filter((loss) => loss.setting === i),
+        i === nextSetting ? unfinished : undefined,
+      ),
     ),
     comparisons: others.map((other) =>
       compareOutageMeasurements([first!.name!, first!], [other.name!, other]),

@@ -20,11 +20,12 @@ const isWiped = (at: number, readAt: number): boolean => at <= FAULT && readAt >
 const isSplit = (at: number): boolean => at > FAULT && at <= FAULT + 10_000;
 
 /** @param log the times at which a log names a new leader; undefined if no log is followed */
-function measure(options: OutageFixtureOptions, log?: readonly number[]) {
+function measure(options: OutageFixtureOptions, log?: readonly number[], limits = {}) {
   const folder = writeOutageFixture({ tries: [{}, {}], readings: [35_000, 55_000], ...options });
   const { recording } = readOutageMeasurement(folder)!;
   const measurement = {
     ...recording,
+    ...limits,
     system,
     server: 'Store 1.2',
     commands: { break: ['./break.sh'], ...(log && { log: ['tail -f log'] }) },
@@ -87,6 +88,14 @@ test.each([
 ])('a warning that the loss can be larger is %s if the loss %s', (isExpected, _, isMissing) => {
   const markdown = renderMarkdownReport(buildOutageReport(measure({ isMissing })));
   expect(markdown.includes('Writes were still being lost at the end of trial 2')).toBe(isExpected);
+});
+
+test.each([
+  ['pass', 1000, 'has ended', isSplit],
+  ['inconclusive', 1000, 'continues', (at: number) => at > FAULT],
+  ['fail', 10, 'continues', (at: number) => at > FAULT],
+])('the verdict is %s for --max-lost %i if the loss %s', (verdict, maxLost, _, isMissing) => {
+  expect(measure({ isMissing }, undefined, { maxLost }).checks).toMatchObject([{ verdict }]);
 });
 
 test('explain gives the cause and the mitigation of a loss', () => {
