@@ -52,6 +52,14 @@ test.each([
   expect(await run('./calm.yaml')).toMatchObject({ exitCode: 2, verdicts: [['inconclusive']] });
 });
 
+test('a threshold on detection time applies to assumed crashes', async () => {
+  const run = createProject({}, { 'calm.yaml': `${CALM}assumeCrashes: true` });
+  expect(await run('./calm.yaml', '--threshold', 'detection_time p(50) < 5s')).toMatchObject({
+    exitCode: 0,
+    verdicts: [['pass']],
+  });
+});
+
 test('a threshold in a scenario file is never skipped', async () => {
   const own = 'thresholds: { detection_time: p(50) < 5s }';
   const run = createProject({}, { 'calm.yaml': CALM + own, 'crashing.yaml': CRASH + own });

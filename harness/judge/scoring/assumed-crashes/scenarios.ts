@@ -25,7 +25,10 @@ export function acceptsAssumedCrashes({ metric, tags }: Pick<Threshold, 'metric'
 }
 
 /** Whether a threshold needs no real crashes, because every configuration has assumed ones. */
-export function isJudgedOnAssumedCrashes(planned: PlannedScenario, threshold: Threshold): boolean {
+export function isJudgedOnAssumedCrashes(
+  planned: Pick<PlannedScenario, 'cluster' | 'candidates' | 'trials' | 'planOf'>,
+  threshold: Threshold,
+): boolean {
   const { cluster, candidates, trials, planOf } = planned;
   if (!acceptsAssumedCrashes(threshold) || candidates.some(({ pattern }) => pattern)) return false;
   return assumesCrashes({ cluster, scenario: planOf(trials[0] ?? 0).scenario });

@@ -6,6 +6,7 @@ import { getCrashedNode, getPartitionedLinks } from '../../../base/effects.ts';
 import type { Threshold } from '../../../base/model/checks.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { PlannedTrials, TrialPlan } from '../../../base/model/trial-plan.ts';
+import { isJudgedOnAssumedCrashes } from '../assumed-crashes/scenarios.ts';
 import { requireMetric } from '../metrics.ts';
 import { doesThresholdApplyToRow, explainInapplicableSubject } from './checks.ts';
 import { sampleTrialPlans } from './planned-sample.ts';
@@ -45,7 +46,8 @@ export function markSkippedThresholds(
   return { ...planned, checks: { ...checks, thresholds } };
 }
 
-function lacksFaultsToMeasure(threshold: Threshold, planned: PlannedTrials): boolean {
+function lacksFaultsToMeasure(threshold: Threshold, planned: PlannedSubjects): boolean {
+  if (isJudgedOnAssumedCrashes(planned, threshold)) return false;
   const { needs, ofWrites } = requireMetric(threshold.metric);
   const needed = needs?.(threshold).of;
   if (needed !== 'crashes' && needed !== 'restarts' && needed !== 'partitions') return false;
