@@ -2,6 +2,10 @@ import { defineRaftMultiplierSystem } from './hashicorp-raft.ts';
 import { defineMemberlistSystem } from './memberlist.ts';
 import type { System } from './model/define.ts';
 
+const embedder = {
+  version: 'consul@00ca99b and @01e0b23',
+  source: 'agent/config/default.go; agent/consul/config.go',
+};
 const names = { interval: 'probe_interval', timeout: 'probe_timeout', multiplier: 'suspicion_mult' };
 const file = {
   name: 'consul.hcl',
@@ -16,6 +20,7 @@ export default {
     interval: '1s',
     timeout: '500ms',
     multiplier: 4,
+    embedder,
     names,
     pool: 'lan',
     place: 'gossip_lan',
@@ -27,6 +32,7 @@ export default {
       interval: '5s',
       timeout: '3s',
       multiplier: 6,
+      embedder,
       names,
       pool: 'wan',
       place: 'gossip_wan',
@@ -37,17 +43,20 @@ export default {
       interval: '100ms',
       timeout: '100ms',
       multiplier: 3,
+      embedder,
       names,
       pool: 'lan',
       place: 'gossip_lan',
       file,
     }),
-    servers: defineRaftMultiplierSystem(5, 'performance.raft_multiplier', {
-      title: 'Consul servers (Raft)',
-      version: 'hashicorp/raft@1837036',
-      source:
-        'config.go DefaultConfig, raft.go runFollower; consul config.go DefaultRaftMultiplier, builder.go',
-      file,
-    }),
+    servers: defineRaftMultiplierSystem(
+      { default: 5, path: 'performance.raft_multiplier', scalesCommitTimeout: false },
+      {
+        title: 'Consul servers (Raft)',
+        version: embedder.version,
+        source: `${embedder.source}; agent/config/builder.go`,
+        file,
+      },
+    ),
   },
 } satisfies System;

@@ -2,10 +2,12 @@ import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
 import {
   defineSystem,
+  type ModelledCluster,
   millisecondsSetting,
   numberSetting,
   type SettingValues,
   type System,
+  type SystemDetectorModel,
 } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
@@ -14,16 +16,32 @@ const CONSENSUS_PER_TOKEN_TIMEOUT = 1.2;
 const DEFAULT_RETRANSMITS = 4;
 /** MINIMUM_TIMEOUT in exec/totemconfig.c. */
 const MIN_RETRANSMIT_INTERVAL_MS = 30;
+const BUSY_INTERVAL_MS = 100;
+const NOTE =
+  'The model covers the time until the token is declared lost. By default, the nodes then need another 1.2 token timeouts to agree on a new membership. The model sends the token over two hops. All hops of a ring share one timeout, so a large ring with packet loss on every link loses its token more often.';
 
-function defineCluster(title: string, nodes: number, note: string): System {
-  const tokenTimeout = (values: SettingValues): Ms =>
-    values['token']! + (nodes - 2) * values['token_coefficient']!;
+/** @param size `fixed` if the model keeps `nodes` in a cluster of another size */
+function defineCluster(title: string, nodes: number, size: 'default' | 'fixed'): System {
+  const tokenTimeout = (values: SettingValues, cluster: ModelledCluster = { nodes }): Ms =>
+    values['token']! +
+    Math.max(0, (size === 'fixed' ? nodes : cluster.nodes) - 2) * values['token_coefficient']!;
   const retransmitsPerTimeout = (values: SettingValues): number =>
     (values['token_retransmits_before_loss_const'] || DEFAULT_RETRANSMITS) + 0.2;
+  // An idle ring passes the token on after 80% of the time between its retransmissions. The model uses the
+  // longer time, which decides how many losses the ring survives.
+  const modelToken = (
+    values: SettingValues,
+    cluster: ModelledCluster,
+    longestInterval: Ms,
+  ): SystemDetectorModel => {
+    const timeout = tokenTimeout(values, cluster);
+    const interval = Math.min(longestInterval, Math.floor(timeout / retransmitsPerTimeout(values)));
+    return { interval, roundTrip: true, use: 'fixed', with: { timeout } };
+  };
   return defineSystem({
     title,
     version: 'corosync@65235a8',
-    source: 'exec/totemconfig.c l.68–92, 322–344, 401–420',
+    source: 'exec/totemconfig.c l.68–92, 322–347, 401–420; exec/totemsrp.c message_handler_orf_token',
     verified: 'source',
     protocol: 'token',
     transport: 'oneshot',
@@ -66,11 +84,17 @@ function defineCluster(title: string, nodes: number, note: string): System {
         'A new membership waits this long for the vote of the quorum device',
       ),
     ],
-    model: (values) => ({
-      interval: Math.floor(tokenTimeout(values) / retransmitsPerTimeout(values)),
-      use: 'fixed',
-      with: { timeout: tokenTimeout(values) },
-    }),
+    ...(size === 'fixed' ? { maxPeers: nodes } : { defaultNodes: nodes }),
+    model: (values, cluster) => modelToken(values, cluster, Number.POSITIVE_INFINITY),
+    conditions: {
+      assumed: 'the ring is idle',
+      others: [
+        {
+          when: `a node sends a message every ${BUSY_INTERVAL_MS} ms`,
+          model: (values, cluster) => modelToken(values, cluster, BUSY_INTERVAL_MS),
+        },
+      ],
+    },
     problem(values) {
       const minTimeout = Math.round(MIN_RETRANSMIT_INTERVAL_MS * retransmitsPerTimeout(values));
       return tokenTimeout(values) < minTimeout ? `token must be at least ${minTimeout}` : undefined;
@@ -79,7 +103,7 @@ function defineCluster(title: string, nodes: number, note: string): System {
       const minConsensus = Math.round(CONSENSUS_PER_TOKEN_TIMEOUT * tokenTimeout(values));
       return values.consensus > 0 && values.consensus < minConsensus ? { consensus: minConsensus } : {};
     },
-    note,
+    note: NOTE,
     log: logLines({
       suspicion: 'Failed to receive the leave message',
       each: /(\d+)/g,
@@ -91,16 +115,6 @@ function defineCluster(title: string, nodes: number, note: string): System {
 }
 
 export default {
-  ...defineCluster(
-    'Corosync with two nodes',
-    2,
-    'The model covers the time until the token is declared lost. By default, the nodes then need another 3.6 s to agree on a new membership.',
-  ),
-  variants: {
-    '16-nodes': defineCluster(
-      'Corosync with sixteen nodes',
-      16,
-      'The model covers the time until the token is declared lost. By default, the nodes then need another 14.5 s to agree on a new membership.',
-    ),
-  },
+  ...defineCluster('Corosync', 2, 'default'),
+  variants: { '16-nodes': defineCluster('Corosync with sixteen nodes', 16, 'fixed') },
 } satisfies System;

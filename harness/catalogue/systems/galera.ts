@@ -1,11 +1,24 @@
+import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
-import { defineSystem, durationSetting } from './model/define.ts';
+import { defineSystem, durationSetting, type SettingValues } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
+
+function modelInactivityCheck(values: SettingValues, interval: Ms) {
+  return {
+    interval,
+    use: 'fixed',
+    with: {
+      timeout: Math.min(values['evs.suspect_timeout']!, values['evs.inactive_timeout']!),
+      check: values['evs.inactive_check_period']!,
+    },
+  };
+}
 
 export default defineSystem({
   title: 'Galera Cluster (MariaDB, Percona XtraDB Cluster)',
-  version: 'codership/galera@f47405c',
-  source: 'gcomm/src/defaults.cpp l.33–43; evs_proto.cpp l.67–105, check_inactive',
+  version: 'codership/galera@f47405c and 26.4.18',
+  source:
+    'gcomm/src/defaults.cpp l.33–43; evs_proto.cpp l.67–105, handle_retrans_timer, check_inactive; evs_node.cpp',
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
@@ -21,7 +34,7 @@ export default defineSystem({
         tune: ['15s', '30s', '60s'],
       },
     ),
-    'evs.keepalive_period': durationSetting('1s', 'Keepalive interval when there is no other traffic.'),
+    'evs.keepalive_period': durationSetting('1s', 'Time between keepalives.'),
     'evs.inactive_check_period': durationSetting('500ms', 'How often peers are checked.'),
   },
   unmodelled: [
@@ -32,14 +45,16 @@ export default defineSystem({
       unless: ['3s'],
     }),
   ],
-  model: (values) => ({
-    interval: values['evs.keepalive_period'],
-    use: 'fixed',
-    with: {
-      timeout: Math.min(values['evs.suspect_timeout'], values['evs.inactive_timeout']),
-      check: values['evs.inactive_check_period'],
-    },
-  }),
+  model: (values) => modelInactivityCheck(values, values['evs.keepalive_period']),
+  conditions: {
+    assumed: 'the cluster is idle',
+    others: [
+      {
+        when: 'the cluster replicates a write every 100 ms',
+        model: (values) => modelInactivityCheck(values, 100),
+      },
+    ],
+  },
   // A running Galera node accepts a keepalive period or check period that is too long, but then fails at its
   // next start.
   problem(values) {

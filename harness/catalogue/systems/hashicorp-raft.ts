@@ -1,48 +1,77 @@
-import { recoveryByElection } from './model/crash-effect.ts';
-import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { CrashRecovery } from './model/crash-effect.ts';
+import {
+  defineSystem,
+  durationSetting,
+  numberSetting,
+  type System,
+  type SystemDetectorModel,
+} from './model/define.ts';
+import { tabulateDelay, waitForRandomTimer } from './model/random-timing.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
 const VERSION = 'hashicorp/raft@1837036';
-const SOURCE = 'config.go DefaultConfig, ValidateConfig; raft.go runFollower; util.go l.29';
+const SOURCE = 'config.go; raft.go runFollower, checkLeaderLease, requestPreVote; replication.go; util.go';
+const NOTE =
+  'A false positive is a healthy leader that steps down, because it had no reply for the length of its lease. The model covers one follower, although replies from any majority keep the lease.';
 
-/**
- * Models a Raft follower, which checks for contact with the leader at random intervals of one to two
- * timeouts. Heartbeats do not reset that timer.
- */
-function followerModel(timeout: number, interval: number) {
-  return { interval, use: 'fixed', with: { timeout, check: 2 * timeout } };
+/** A follower refuses to vote while it still has a leader, so both survivors of three must time out. */
+const crash: CrashRecovery = {
+  who: 'the leader',
+  next: 'a successor is elected',
+  takes: (detectionTime) => Math.max(detectionTime(), detectionTime()),
+};
+
+/** Every timer of the library, except the leader's lease, runs for between one and two times its value. */
+function modelRaft(heartbeatTimeout: Ms, leaseTimeout: Ms, commitTimeout: Ms): SystemDetectorModel {
+  // The requests that spread the commit index count as contact too, and usually come more often than heartbeats.
+  const interval = 1.5 * Math.min(commitTimeout, heartbeatTimeout / 10);
+  // A follower looks at its last contact on a timer that contact does not restart.
+  const randomDelay = tabulateDelay((random) =>
+    waitForRandomTimer(heartbeatTimeout, 2 * heartbeatTimeout, random()),
+  );
+  return {
+    interval,
+    jitter: 1 / 3,
+    use: 'fixed',
+    with: { timeout: heartbeatTimeout, randomDelay },
+    holder: { interval, use: 'fixed', with: { timeout: leaseTimeout }, final: true },
+  };
 }
 
-/**
- * Defines the model of Consul or Nomad servers, which scale all Raft timings by one setting,
- * `raft_multiplier`.
- */
+interface RaftMultiplier {
+  readonly default: number;
+  readonly path: string;
+  readonly scalesCommitTimeout: boolean;
+}
+
+/** Defines the model of Consul or Nomad servers, which scale Raft's timeouts by one setting, `raft_multiplier`. */
 export function defineRaftMultiplierSystem(
-  defaultMultiplier: number,
-  path: string,
-  about: Pick<System, 'title' | 'version' | 'source'> & Partial<System>,
+  multiplier: RaftMultiplier,
+  about: Pick<System, 'title' | 'version' | 'source' | 'file'>,
 ): System {
   return defineSystem({
-    verified: 'partly',
+    ...about,
+    version: `${about.version}, ${VERSION}`,
+    source: `${about.source}; the library’s ${SOURCE}`,
+    verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: recoveryByElection('the leader'),
-    ...about,
+    crash,
     settings: {
       raft_multiplier: numberSetting(
-        defaultMultiplier,
-        'Scales the 150 ms heartbeat interval and the 1 s timeout.',
-        {
-          tune: [1, 2, 3, 5, 7, 10],
-          path,
-        },
+        multiplier.default,
+        'Scales the followers’ timeout of 1 s and the leader’s lease of 500 ms.',
+        { tune: [1, 2, 3, 5, 7, 10], path: multiplier.path },
       ),
     },
-    model: ({ raft_multiplier: factor }) => followerModel(1000 * factor, 150 * factor),
+    model: ({ raft_multiplier: factor }) =>
+      modelRaft(1000 * factor, 500 * factor, multiplier.scalesCommitTimeout ? 50 * factor : 50),
     problem: ({ raft_multiplier: factor }) =>
       Number.isInteger(factor) && factor >= 1 && factor <= 10
         ? undefined
         : 'raft_multiplier must be a whole number from 1 to 10',
+    note: NOTE,
   });
 }
 
@@ -53,7 +82,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: recoveryByElection('the leader'),
+  crash,
   settings: {
     HeartbeatTimeout: durationSetting(
       '1s',
@@ -66,19 +95,26 @@ export default defineSystem({
     LeaderLeaseTimeout: durationSetting(
       '500ms',
       'Time without contact with a quorum before the leader steps down.',
+      { tune: ['250ms', '500ms', '1s', '2s', '3s', '5s', '10s'] },
     ),
+    CommitTimeout: durationSetting('50ms', 'Time without a write before the leader sends its commit index.'),
   },
   unmodelled: [
     unmodelledKey('performance_multiplier', 'Vault multiplies all Raft timeouts by it', { unless: ['1'] }),
   ],
-  // The leader sends heartbeats at intervals between a tenth and a fifth of the timeout.
-  model: ({ HeartbeatTimeout: timeout }) => followerModel(timeout, 0.15 * timeout),
-  problem({ HeartbeatTimeout: timeout, ElectionTimeout: election, LeaderLeaseTimeout: lease }) {
+  model: (values) => modelRaft(values.HeartbeatTimeout, values.LeaderLeaseTimeout, values.CommitTimeout),
+  problem({
+    HeartbeatTimeout: timeout,
+    ElectionTimeout: election,
+    LeaderLeaseTimeout: lease,
+    CommitTimeout: commit,
+  }) {
+    if (commit < 1) return 'CommitTimeout must be at least 1 ms';
     if (lease > timeout) return 'LeaderLeaseTimeout must be at most HeartbeatTimeout';
     if (election < timeout) return 'ElectionTimeout must be at least HeartbeatTimeout';
-    return lease < 5 ? 'all timeouts must be at least 5 ms' : undefined;
+    return lease < 5 ? 'LeaderLeaseTimeout must be at least 5 ms' : undefined;
   },
   together: ({ HeartbeatTimeout: timeout, ElectionTimeout: election }) =>
     election < timeout ? { ElectionTimeout: timeout } : {},
-  note: 'A follower checks for leader contact at random intervals of one to two timeouts. Heartbeats do not reset this timer.',
+  note: NOTE,
 });

@@ -4,7 +4,7 @@ import { unmodelledStatement } from './model/unmodelled.ts';
 export default defineSystem({
   title: 'keepalived (VRRP)',
   version: 'keepalived@9cbce3e',
-  source: 'include/vrrp.h l.157–166, 507–510; global_data.c l.115–121; vrrp_parser.c l.1057–1364',
+  source: 'include/vrrp.h l.157–166, 507–510; vrrp.c l.2242; vrrp_scheduler.c vrrp_init_instance_sands',
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'oneshot',

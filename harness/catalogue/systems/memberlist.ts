@@ -5,6 +5,7 @@ import type { UnmodelledStatement } from './model/unmodelled.ts';
 import { unmodelledKey, unmodelledStatement } from './model/unmodelled.ts';
 import { defineRealSerfSystem } from './run/serf.ts';
 import type { RealSystemDefinition } from './run/shared/define.ts';
+import { modelSuspicion } from './swim-suspicion.ts';
 
 type Pool = 'lan' | 'wan';
 
@@ -38,11 +39,21 @@ function buildMembershipLog(ownPool?: Pool): SystemLogParser {
   };
 }
 
+const SUSPICION_MAX_TIMEOUT_MULT = 6;
+
 /**
- * The expected number of probe intervals until some node first probes a crashed node: e / (e − 1), from the
- * SWIM paper.
+ * Returns the length of a suspicion after each number of confirmations, in probe intervals. A cluster that is too
+ * small for the expected confirmations starts with the shortest.
  */
-const INTERVALS_UNTIL_FIRST_PROBE = 1.6;
+function listSuspicionTimeouts(multiplier: number, nodes: number): number[] {
+  const shortest = multiplier * Math.max(1, Math.log10(nodes));
+  const expected = Math.floor(multiplier) - 2;
+  if (expected < 1 || expected > nodes - 2) return [shortest];
+  return Array.from({ length: expected + 1 }, (_, confirmations) => {
+    const unconfirmed = 1 - Math.log(confirmations + 1) / Math.log(expected + 1);
+    return shortest * (1 + (SUSPICION_MAX_TIMEOUT_MULT - 1) * unconfirmed);
+  });
+}
 
 const SYSTEMS_BY_PRESET = {
   DefaultLANConfig: 'memberlist',
@@ -60,6 +71,8 @@ function listOtherPresets(ownPreset: string): UnmodelledStatement[] {
 
 interface Profile {
   readonly title: string;
+  /** For a program that embeds memberlist: where its own defaults were read. */
+  readonly embedder?: Pick<System, 'version' | 'source'>;
   readonly interval: string;
   readonly timeout: string;
   readonly multiplier: number;
@@ -74,16 +87,19 @@ interface Profile {
 }
 
 /**
- * Defines a model of memberlist (SWIM with Lifeguard) as a fixed timeout. A node is declared dead when other
- * nodes have confirmed the suspicion and the node has not refuted it in time.
+ * Defines a model of memberlist (SWIM with Lifeguard). A node is declared dead when it has not refuted a
+ * suspicion in time.
  */
 export function defineMemberlistSystem(profile: Profile): System {
-  const { title, interval, timeout, multiplier, names, place, file, pool, preset, run } = profile;
+  const { title, embedder, interval, timeout, multiplier, names, place, file, pool, preset, run } = profile;
   const pathOption = (name: string) => (place === undefined ? {} : { path: `${place}.${name}` });
   return defineSystem({
     title,
-    version: 'hashicorp/memberlist@1b4c746, serf@a24f620',
-    source: 'config.go, suspicion.go, util.go, state.go l.1210–1221',
+    version: ['hashicorp/memberlist@1b4c746', embedder?.version ?? 'serf@0135b21'].join(', '),
+    source: [
+      'config.go, state.go probe, probeNode, suspectNode; suspicion.go; util.go suspicionTimeout',
+      embedder?.source ?? 'serf/config.go',
+    ].join('; '),
     verified: 'source',
     protocol: 'gossip',
     transport: 'oneshot',
@@ -106,27 +122,31 @@ export function defineMemberlistSystem(profile: Profile): System {
     },
     unmodelled: [
       unmodelledKey('SuspicionMaxTimeoutMult', 'It sets how much longer an unconfirmed suspicion lasts', {
-        unless: ['6'],
+        unless: [String(SUSPICION_MAX_TIMEOUT_MULT)],
       }),
       ...(preset ? listOtherPresets(preset) : []),
     ],
-    model(values) {
+    defaultNodes: 3,
+    model(values, cluster) {
       const probeInterval = values[names.interval]!;
-      return {
+      const nodes = Math.max(2, cluster.nodes);
+      return modelSuspicion({
         interval: probeInterval,
-        use: 'fixed',
-        with: {
-          timeout: (INTERVALS_UNTIL_FIRST_PROBE + values[names.multiplier]!) * probeInterval,
-          check: probeInterval,
-        },
-      };
+        probers: nodes - 1,
+        order: 'shuffled',
+        // Indirect probes and a probe over TCP use the rest of the interval.
+        probeTimeout: probeInterval,
+        timeouts: listSuspicionTimeouts(values[names.multiplier]!, nodes).map(
+          (count) => count * probeInterval,
+        ),
+        check: 0,
+      });
     },
     warning: (values) =>
       values[names.timeout]! > values[names.interval]!
         ? `${names.timeout} is longer than ${names.interval}, so a node is suspected without any indirect probes`
         : undefined,
-    maxPeers: 9,
-    note: `The model holds for up to ten nodes. In larger clusters, a node has more time to refute a suspicion. With ${multiplier} or more nodes, a suspicion that no other node confirms lasts up to six times as long.`,
+    note: 'The model covers the time until the first node declares a failure. Probes come in random order, so the worst case is a p99.9. Beyond ten nodes, a suspicion lasts longer. The model overstates false positives under packet loss, because it omits indirect probes, the probe over TCP and refutation by gossip.',
     ...(file && { file }),
     log: buildMembershipLog(pool),
     ...(run && { run }),

@@ -4,7 +4,7 @@ import { unmodelledKey } from './model/unmodelled.ts';
 export default defineSystem({
   title: 'Apache Mesos agents',
   version: 'apache/mesos@c1b42f7',
-  source: 'src/master/constants.hpp l.69–72; flags.cpp l.527–557',
+  source: 'src/master/constants.hpp l.69–72; flags.cpp l.527–557; master.cpp SlaveObserver',
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
@@ -30,8 +30,9 @@ export default defineSystem({
   ],
   model: ({ max_agent_ping_timeouts: misses, agent_ping_timeout: period }) => ({
     interval: period,
+    roundTrip: true,
     use: 'missed',
-    with: { mode: 'slot', misses, period, grace: 0 },
+    with: { mode: 'ping', misses, period, grace: period },
   }),
   problem({ max_agent_ping_timeouts: misses, agent_ping_timeout: period }) {
     if (misses < 1) return 'max_agent_ping_timeouts must be at least 1';

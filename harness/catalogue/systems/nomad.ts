@@ -1,9 +1,18 @@
 import { defineRaftMultiplierSystem } from './hashicorp-raft.ts';
 import { logLines } from './logs/lines.ts';
 import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
+import { tabulateDelay } from './model/random-timing.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
 const VERSION = 'hashicorp/nomad@aa026cc';
+/**
+ * A TTL is uniform between one and two times its minimum, and a crash is more likely to fall into a long one. The
+ * rest of it averages 7/9 of the minimum, against 3/4 if every TTL were the mean. The same average results if
+ * this share of TTLs is the longest.
+ */
+const SHARE_OF_LONGEST_TTL = (7 / 9 - 3 / 4) / (2 - 1.5);
+/** At or below this rate, RateScaledInterval ignores the limit. */
+const MIN_HEARTBEATS_PER_SECOND = 1 / 86_400;
 const file = {
   name: 'nomad.hcl',
   format: 'hcl',
@@ -16,7 +25,8 @@ export default {
   ...defineSystem({
     title: 'Nomad clients',
     version: VERSION,
-    source: 'nomad/config.go l.676–679; heartbeat.go l.93–112; client.go l.1915; helper/cluster.go',
+    source:
+      'nomad/config.go l.676–679; nomad/heartbeat.go l.93–112; client.go registerAndHeartbeat; helper/cluster.go',
     verified: 'source',
     protocol: 'lease',
     transport: 'stream',
@@ -54,16 +64,20 @@ export default {
         'It changes when the allocations of a silent client count as lost',
       ),
     ],
-    // A Nomad client sends its next heartbeat when its TTL runs out, so a heartbeat may always be late by
-    // `heartbeat_grace`. The TTL is random, and averages 1.5 times the minimum.
-    model({ heartbeat_grace: grace, min_heartbeat_ttl: minTtl }) {
-      const meanTtl = 1.5 * minTtl;
-      return { interval: meanTtl, use: 'fixed', with: { timeout: meanTtl + grace } };
+    defaultNodes: 3,
+    // A client sends its next heartbeat when its TTL runs out, so every heartbeat may be late by
+    // `heartbeat_grace`. With `jitter`, a long interval would use up that grace.
+    model({ heartbeat_grace: grace, min_heartbeat_ttl: minTtl, max_heartbeats_per_second: rate }, { nodes }) {
+      const shortestTtl = rate > MIN_HEARTBEATS_PER_SECOND ? Math.max(minTtl, (1000 * nodes) / rate) : minTtl;
+      const meanTtl = 1.5 * shortestTtl;
+      const randomDelay = tabulateDelay((random) =>
+        random() > 1 - SHARE_OF_LONGEST_TTL ? 2 * shortestTtl - meanTtl : 0,
+      );
+      return { interval: meanTtl, use: 'fixed', with: { timeout: meanTtl + grace, randomDelay } };
     },
     limits: 'none',
     besides: 'After a leader election, failover_heartbeat_ttl applies instead.',
-    maxPeers: 500,
-    note: 'The model holds for up to 500 clients. Larger clusters use a longer heartbeat interval.',
+    note: 'The heartbeat interval grows with the number of clients, by default from 500 on.',
     file,
     log: logLines({
       suspicion: 'node TTL expired',
@@ -72,11 +86,14 @@ export default {
     }),
   }),
   variants: {
-    servers: defineRaftMultiplierSystem(1, 'server.raft_multiplier', {
-      title: 'Nomad servers (Raft)',
-      version: VERSION,
-      source: 'command/agent/agent.go l.61–65, 242–246',
-      file,
-    }),
+    servers: defineRaftMultiplierSystem(
+      { default: 1, path: 'server.raft_multiplier', scalesCommitTimeout: true },
+      {
+        title: 'Nomad servers (Raft)',
+        version: VERSION,
+        source: 'command/agent/agent.go l.61–65, 242–278',
+        file,
+      },
+    ),
   },
 } satisfies System;

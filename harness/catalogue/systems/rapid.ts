@@ -1,10 +1,12 @@
 import { defineSystem, millisecondsSetting } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
+const PROBE_TIMEOUT_MS = 1000;
+
 export default defineSystem({
   title: 'Rapid',
   version: 'lalithsuresh/rapid@c7edd6c',
-  source: 'PingPongFailureDetector.java',
+  source: 'PingPongFailureDetector.java; MembershipService.java l.77, 697; GrpcClient.java l.59',
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
@@ -20,14 +22,23 @@ export default defineSystem({
   },
   unmodelled: [
     unmodelledKey('grpcProbeTimeoutMs', 'It sets how long a probe waits for its response', {
-      unless: ['1000'],
+      unless: [String(PROBE_TIMEOUT_MS)],
     }),
   ],
   model: ({ failureDetectorIntervalInMs: interval }) => ({
     interval,
+    roundTrip: true,
     use: 'missed',
-    // Rapid waits 1 s for the response to a probe (GrpcClient.java).
-    with: { mode: 'slot', misses: 10, period: interval, grace: 0, reset: 'never', answerTimeout: 1000 },
+    with: {
+      mode: 'slot',
+      misses: 10,
+      period: interval,
+      grace: 0,
+      reset: 'never',
+      answerTimeout: PROBE_TIMEOUT_MS,
+      // The tenth probe counts only when its own timeout has passed.
+      randomDelay: `${PROBE_TIMEOUT_MS}ms:${PROBE_TIMEOUT_MS}ms`,
+    },
   }),
   limits: 'none',
   note: 'The model covers one of a node’s ten observers. Rapid never resets its count of failed probes, so any link with packet loss eventually raises an alert.',

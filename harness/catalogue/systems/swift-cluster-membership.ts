@@ -1,10 +1,30 @@
+import type { Ms } from '../../base/model/cluster.ts';
 import { defineSystem, durationSetting, numberSetting } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
+import { modelSuspicion } from './swim-suspicion.ts';
+
+const PING_TIMEOUT_MS = 300;
+const MAX_LOCAL_HEALTH_MULTIPLIER = 8;
+
+/**
+ * Returns the first tick after `time`, counted from a node's first failed ping. Each failed ping makes its ticks
+ * one interval further apart, and each answered ping undoes that.
+ */
+function findTickAfter(time: Ms, interval: Ms, peers: number): Ms {
+  const due = Math.floor(time / interval) + 1;
+  // With other peers to ping, each failure costs only the second tick after it.
+  if (peers > 1) return (due % (peers + 1) === 2 ? due + 1 : due) * interval;
+  let tick = 0;
+  for (let health = 0; health < MAX_LOCAL_HEALTH_MULTIPLIER && tick < due; health++) tick += 1 + health;
+  const slowest = 1 + MAX_LOCAL_HEALTH_MULTIPLIER;
+  return (tick + Math.ceil(Math.max(0, due - tick) / slowest) * slowest) * interval;
+}
 
 export default defineSystem({
   title: 'Swift Cluster Membership',
   version: 'apple/swift-cluster-membership@8f3b8be',
-  source: 'Sources/SWIM/Settings.swift l.285; SWIMInstance.swift l.279, 625–644',
+  source:
+    'Sources/SWIM/Settings.swift; SWIMInstance.swift onPeriodicPingTick, onPingResponseTimeout, suspicionTimeout',
   verified: 'source',
   protocol: 'gossip',
   transport: 'oneshot',
@@ -34,24 +54,37 @@ export default defineSystem({
       { when: ['.enabled'] },
     ),
     unmodelledKey('pingTimeout', 'It sets when a probe fails and a suspicion can begin', {
-      unless: ['300ms'],
+      unless: [`${PING_TIMEOUT_MS}ms`],
     }),
   ],
-  model({
-    probeInterval: probe,
-    'lifeguard.suspicionTimeoutMax': longest,
-    'lifeguard.suspicionTimeoutMin': shortest,
-    'lifeguard.maxIndependentSuspicions': maxSuspicions,
-  }) {
-    // The suspicion timeout shrinks with each node that suspects the peer. The model counts only the node
-    // that raised the suspicion.
-    const suspicion = longest - (longest - shortest) / Math.log2(maxSuspicions + 1);
-    // Two probe intervals pass before a probe fails and the suspicion begins.
-    return { interval: probe, use: 'fixed', with: { timeout: 2 * probe + suspicion, check: probe } };
+  defaultNodes: 3,
+  model(values, { nodes }) {
+    const interval = values.probeInterval;
+    const longest = values['lifeguard.suspicionTimeoutMax'];
+    const shortest = values['lifeguard.suspicionTimeoutMin'];
+    const maxSuspicions = Math.max(1, values['lifeguard.maxIndependentSuspicions']);
+    const probers = Math.max(1, nodes - 1);
+    // The node that raises a suspicion counts as its first confirmation.
+    const timeouts = Array.from(
+      { length: Math.min(probers, maxSuspicions) },
+      (_, others) => longest - ((longest - shortest) * Math.log2(others + 2)) / Math.log2(maxSuspicions + 1),
+    );
+    // Suspicions expire on the tick that sends the pings. Another node's tick may come before the accuser's.
+    const expiry = PING_TIMEOUT_MS + timeouts.at(-1)!;
+    const accuserTick = findTickAfter(expiry, interval, probers);
+    if (probers === 1) return { interval, use: 'fixed', with: { timeout: interval + accuserTick } };
+    return modelSuspicion({
+      interval,
+      probers,
+      order: 'fixed',
+      probeTimeout: PING_TIMEOUT_MS,
+      timeouts,
+      check: accuserTick - expiry,
+    });
   },
   problem: (values) =>
     values['lifeguard.suspicionTimeoutMax'] < values['lifeguard.suspicionTimeoutMin']
       ? 'suspicionTimeoutMax must not be shorter than suspicionTimeoutMin'
       : undefined,
-  note: 'The model assumes that no other node confirms the suspicion. With three confirmations, a node has 3 s to refute it.',
+  note: 'The model covers the time until the first node declares a failure, and its worst case is a p99.9. Each node that confirms a suspicion shortens it, so a cluster of five is faster than one of three. The model overstates false positives under packet loss, because it omits refutation by gossip.',
 });

@@ -55,14 +55,17 @@ test.each([
 });
 
 test.each([
-  [500, 0],
-  [501, 1],
-])('the model of Nomad with %i clients gets %i warnings about its size', async (nodes, count) => {
-  const planned = await planFleet({
-    nodes,
-    interval: [15_000],
-    fault: ['loss:1%'],
-    detector: ['system:nomad'],
-  });
-  expect(buildScaledModelWarnings(planned)).toHaveLength(count);
-});
+  [16, 0],
+  [17, 1],
+])(
+  'the model of sixteen Corosync nodes with %i peers gets %i warnings about its size',
+  async (nodes, count) => {
+    const planned = await planFleet({
+      nodes,
+      interval: [2880],
+      fault: ['loss:1%'],
+      detector: ['system:corosync:16-nodes'],
+    });
+    expect(buildScaledModelWarnings(planned)).toHaveLength(count);
+  },
+);

@@ -1,0 +1,56 @@
+/**
+ * The leader of HashiCorp's Raft library contacts a follower from two loops (replication.go). The follower looks
+ * at its last contact on a random timer, and the leader steps down when its lease ends (raft.go).
+ */
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { SystemTimers } from '../define.ts';
+import type { World } from '../world.ts';
+
+/** minCheckInterval in raft.go. */
+const MIN_LEASE_CHECK_MS = 10;
+
+function startRaft(world: World, heartbeatTimeout: Ms, leaseTimeout: Ms, commitTimeout: Ms): void {
+  const { observer: follower, peer: leader, now, between, suspect } = world;
+  const randomTimeout = (shortest: Ms) => (): Ms => between(shortest, 2 * shortest);
+  let lastRequest = 0;
+  let lastReply = 0;
+  const appendEntries = (): void =>
+    follower.receive(() => {
+      lastRequest = now();
+      leader.receive(() => {
+        lastReply = now();
+      });
+    });
+  leader.every(randomTimeout(heartbeatTimeout / 10), appendEntries);
+  leader.every(randomTimeout(commitTimeout), appendEntries);
+  follower.every(randomTimeout(heartbeatTimeout), () => {
+    if (now() - lastRequest >= heartbeatTimeout) suspect();
+  });
+  const checkLease = (): void => {
+    const silence = now() - lastReply;
+    if (silence > leaseTimeout) suspect();
+    leader.after(Math.max(MIN_LEASE_CHECK_MS, leaseTimeout - silence), checkLease);
+  };
+  leader.after(leaseTimeout, checkLease);
+}
+
+export default [
+  {
+    models: ['hashicorp-raft'],
+    otherValues: { HeartbeatTimeout: 3000, LeaderLeaseTimeout: 2500, CommitTimeout: 1000 },
+    start: (world, values) =>
+      startRaft(world, values['HeartbeatTimeout']!, values['LeaderLeaseTimeout']!, values['CommitTimeout']!),
+  },
+  {
+    models: ['consul:servers'],
+    otherValues: { raft_multiplier: 1 },
+    warmup: 10_000,
+    start: (world, { raft_multiplier: factor }) => startRaft(world, 1000 * factor!, 500 * factor!, 50),
+  },
+  {
+    models: ['nomad:servers'],
+    otherValues: { raft_multiplier: 5 },
+    start: (world, { raft_multiplier: factor }) =>
+      startRaft(world, 1000 * factor!, 500 * factor!, 50 * factor!),
+  },
+] satisfies SystemTimers[];

@@ -1,0 +1,22 @@
+/** The Mesos master counts a timeout if its last ping is unanswered when the next is due (master.cpp, SlaveObserver). */
+import type { SystemTimers } from '../define.ts';
+
+export default [
+  {
+    models: ['mesos'],
+    otherValues: { max_agent_ping_timeouts: 2, agent_ping_timeout: 5000 },
+    start({ observer, peer, suspect }, values) {
+      let awaitsPong = false;
+      let timeouts = 0;
+      observer.every(values['agent_ping_timeout']!, () => {
+        if (awaitsPong) timeouts++;
+        if (timeouts >= values['max_agent_ping_timeouts']!) suspect();
+        awaitsPong = true;
+        peer.receive(() => {
+          awaitsPong = false;
+          timeouts = 0;
+        });
+      });
+    },
+  },
+] satisfies SystemTimers[];

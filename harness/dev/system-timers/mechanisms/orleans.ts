@@ -1,0 +1,30 @@
+/** A silo of Orleans sends one probe at a time. The last goes through a third silo, if any (SiloHealthMonitor.cs). */
+import type { SystemTimers } from '../define.ts';
+
+export default [
+  {
+    models: ['orleans'],
+    otherValues: { NumMissedProbesLimit: 1, ProbeTimeout: 10_000 },
+    otherNodes: 2,
+    start({ observer, peer, now, between, suspect }, values, nodes) {
+      const period = values['ProbeTimeout']!;
+      const limit = values['NumMissedProbesLimit']!;
+      let failures = 0;
+      const probe = (): void => {
+        const nextTick = now() + period;
+        const isDirect = failures < limit - 1 || nodes === 2;
+        let isPending = true;
+        const finish = (failuresInRow: number): void => {
+          if (!isPending) return;
+          isPending = false;
+          failures = failuresInRow;
+          if (failures >= limit) suspect();
+          observer.after(Math.max(0, nextTick - now()), probe);
+        };
+        observer.after(isDirect ? period : 2 * period, () => finish(failures + 1));
+        peer.receive(() => finish(0));
+      };
+      observer.after(between(0, period), probe);
+    },
+  },
+] satisfies SystemTimers[];
