@@ -13,11 +13,12 @@ import { simulateTestTrial } from './simulated.ts';
 export async function scoreSimulatedScenario(
   scenario: string | ScenarioInput,
   overrides: ScenarioOverrides = {},
-  { hasCurves }: Pick<ScenarioResult, 'hasCurves'> = {},
+  { hasCurves, repeats }: Pick<ScenarioResult, 'hasCurves' | 'repeats'> = {},
 ): Promise<ScenarioResult> {
   const planned = {
     ...(await loadScenario(scenario, SIMULATED_CAPABILITIES, overrides)),
     ...(hasCurves && { hasCurves }),
+    ...(repeats !== undefined && { repeats }),
   };
   const trials: RecordedTrial[] = [];
   for (const index of planned.trials) trials.push(await simulateTestTrial(planned.planOf(index)));
