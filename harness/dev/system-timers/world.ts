@@ -9,7 +9,7 @@ export interface Timer {
 }
 
 /** A process. While it is paused, its work waits, and each of its timers fires once when it resumes. */
-export interface Process {
+interface Process {
   after(delay: Ms, work: () => void): Timer;
   /** Runs `work` repeatedly, from a random phase. A function gives each period anew. */
   every(period: Ms | (() => Ms), work: () => void): Timer;
