@@ -110,7 +110,7 @@ describe('explain', () => {
   test('a system: its settings, the silence that it tolerates, and its source', async () => {
     const { stdout } = await flatline(['explain', 'system:cassandra']);
     expect(stdout).toMatch(
-      /tolerated pause 17\.4s, mean detection 18\.4s, worst 19\.4s\.[\s\S]*heartbeat every 1s, stream/,
+      /tolerated pause 16\.5s, mean detection 18\.9s, worst 21\.8s\.[\s\S]*heartbeat every 1s ±90%, stream/,
     );
     expect(stdout).toMatch(/phi_convict_threshold +8 +Suspicion level/);
     expect(stdout).toMatch(/cassandra\.yaml[\s\S]*FailureDetector\.java/);
@@ -118,7 +118,7 @@ describe('explain', () => {
     expect(JSON.parse(changed.stdout)).toMatchObject({
       name: 'kafka:broker',
       interval: 2000,
-      silence: 12_000,
+      silence: 13_500,
     });
   });
 

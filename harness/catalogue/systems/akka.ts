@@ -161,6 +161,7 @@ export function defineAkkaClusterSystem(prefix: 'akka' | 'pekko', about: SystemM
     ],
     model: (values) => ({
       interval: values['heartbeat-interval'],
+      roundTrip: true,
       use: 'akka',
       with: {
         threshold: values.threshold,
@@ -177,7 +178,7 @@ export function defineAkkaClusterSystem(prefix: 'akka' | 'pekko', about: SystemM
       values[AUTO_DOWN]
         ? `Shards and singletons move only after ${AUTO_DOWN} has elapsed. Akka 2.6 and later ignore this setting, and down no node without a downing-provider-class.`
         : 'Shards and singletons move only after stable-after has elapsed, which usually takes longer than detection.',
-    note: `With the defaults, a peer times out after 4.5 s of silence. ${name} marks it as unreachable at the next periodic check, up to 1 s later. Its shards and singletons move only after stable-after, which adds 20 s.`,
+    note: `With the defaults, a peer times out after 4.5 s of silence. ${name} marks it as unreachable at the next periodic check, up to 1 s later. Its shards and singletons move only after stable-after and down-removal-margin, which add 20 s each.`,
     file: file[prefix],
     log: logLines({
       suspicion: 'Marking node as UNREACHABLE',
@@ -230,6 +231,7 @@ function defineCrossDc(prefix: 'akka' | 'pekko', about: SystemMetadata): System 
     ],
     model: (values) => ({
       interval: values['heartbeat-interval'],
+      roundTrip: true,
       use: 'fixed',
       with: {
         timeout: values['heartbeat-interval'] + values['acceptable-heartbeat-pause'],
@@ -282,6 +284,7 @@ function defineRemoteWatch(prefix: 'akka' | 'pekko', about: SystemMetadata): Sys
     ],
     model: (values) => ({
       interval: values['heartbeat-interval'],
+      roundTrip: true,
       use: 'akka',
       with: {
         threshold: values.threshold,
@@ -307,31 +310,31 @@ export function defineAkkaVariants(
     'cross-dc': defineCrossDc(prefix, {
       title: `${name} Cluster across data centers`,
       version,
-      source: `${sources.crossDc}; DeadlineFailureDetector.scala`,
+      source: `${sources.crossDc}; CrossDcClusterHeartbeat.scala; DeadlineFailureDetector.scala`,
     }),
     'remote-watch': defineRemoteWatch(prefix, {
       title: `${name} remote death watch`,
       version,
-      source: sources.remoteWatch,
+      source: `${sources.remoteWatch}; RemoteWatcher.scala`,
     }),
   };
 }
 
-const VERSION = 'akka/akka@9892c5e, 2025-10';
+const VERSION = 'Akka 2.8.8';
 const CLUSTER_REFERENCE_CONF = 'akka-cluster/src/main/resources/reference.conf';
 
 export default {
   ...defineAkkaClusterSystem('akka', {
     title: 'Akka Cluster',
     version: VERSION,
-    source: `${CLUSTER_REFERENCE_CONF} l.181–225, 410; PhiAccrualFailureDetector.scala`,
+    source: `${CLUSTER_REFERENCE_CONF} l.150–214, 408; ClusterHeartbeat.scala; ClusterDaemon.scala l.416; PhiAccrualFailureDetector.scala`,
   }),
   variants: defineAkkaVariants(
     'akka',
     { version: VERSION, name: 'Akka' },
     {
-      crossDc: `${CLUSTER_REFERENCE_CONF} l.253–274`,
-      remoteWatch: 'akka-remote/src/main/resources/reference.conf l.178–223',
+      crossDc: `${CLUSTER_REFERENCE_CONF} l.263–266`,
+      remoteWatch: 'akka-remote/src/main/resources/reference.conf l.185–214',
     },
   ),
 } satisfies System;

@@ -1,14 +1,36 @@
+import { formatDelayDistribution } from '../../base/stats/delays.ts';
 import { logLines } from './logs/lines.ts';
 import { defineSystem, numberSetting } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
+/** Gossip brings newer heartbeats at irregular times, nearly always less than two rounds apart. */
+const GOSSIP_JITTER = 0.9;
+
+/**
+ * Returns how much later a node is marked as down if its heartbeats are relayed by gossip. The constants
+ * describe Cassandra's gossip rounds on a virtual clock, with 3 to 100 nodes and one to three seeds.
+ */
+function describeGossipDelay(threshold: number, nodes: number): string {
+  const spreadingTime = 650 * Math.log(nodes / 2);
+  // Some heartbeats are overtaken by the next, which lengthens the mean gap and with it the timeout.
+  const meanGapIncrease = 80 * (1 - 2 / nodes) ** 2;
+  const median = Math.round(spreadingTime + threshold * Math.LN10 * meanGapIncrease);
+  return formatDelayDistribution([
+    { quantile: 0, delay: 0 },
+    { quantile: 0.5, delay: median },
+    { quantile: 0.95, delay: median + 1000 },
+    { quantile: 1, delay: median + 2000 },
+  ]);
+}
+
 export default defineSystem({
   title: 'Apache Cassandra',
-  version: 'Mmuzaf/cassandra@209df29 (trunk), palantir/cassandra@c29c3d3',
-  source: 'gms/FailureDetector.java; Gossiper.java l.87; Config.java l.109',
+  version: 'Apache Cassandra 5.0.5',
+  source: 'gms/FailureDetector.java; Gossiper.java l.141, 332–382, 977–1049, 1386; Config.java l.176',
   verified: 'source',
   protocol: 'gossip',
   transport: 'stream',
+  defaultNodes: 3,
   crash: { who: 'a node', next: 'its peers mark it down' },
   settings: {
     phi_convict_threshold: numberSetting(
@@ -32,14 +54,19 @@ export default defineSystem({
     ),
   ],
   // Only the threshold is a setting. The detector's other parameters are constants or JVM options.
-  model: ({ phi_convict_threshold: threshold }) => ({
-    interval: 1000,
-    use: 'cassandra',
-    with: { threshold, window: 1000, maxInterval: 2000, pauseGuard: 5000, check: 1000 },
-  }),
+  model({ phi_convict_threshold: threshold }, { nodes }) {
+    const params = { threshold, window: 1000, maxInterval: 2000, pauseGuard: 5000, check: 1000 };
+    if (nodes <= 2) return { interval: 1000, use: 'cassandra', with: params };
+    return {
+      interval: 1000,
+      jitter: GOSSIP_JITTER,
+      use: 'cassandra',
+      with: { ...params, randomDelay: describeGossipDelay(threshold, nodes) },
+    };
+  },
   problem: ({ phi_convict_threshold: threshold }) =>
     threshold < 5 || threshold > 16 ? 'Cassandra accepts phi_convict_threshold from 5 to 16' : undefined,
-  note: 'Gossip arrives irregularly, so large clusters detect a crash a few seconds later. A partition between only two nodes goes undetected, because other nodes relay their gossip.',
+  note: 'Nodes gossip with random partners, so in rare cases a shorter pause is suspected, or a crash is detected later. A partition between only two nodes goes undetected, because other nodes relay their gossip.',
   file: {
     name: 'cassandra.yaml',
     format: 'yaml',

@@ -1,8 +1,13 @@
+import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
 import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
-type SystemMetadata = Pick<System, 'title' | 'version' | 'source' | 'file' | 'verified' | 'besides'>;
+interface SystemMetadata
+  extends Pick<System, 'title' | 'version' | 'source' | 'file' | 'verified' | 'besides'> {
+  /** The largest timeout that the system accepts for these checks. */
+  readonly maxTimeout?: Ms;
+}
 
 const slow = {
   'stood still': [/timer thread slept for \[[^\]]*?\/(?<ms>\d+)ms\] on absolute clock/],
@@ -39,11 +44,7 @@ const logs = {
  */
 function defineChecks(
   kind: 'follower_check' | 'leader_check',
-  {
-    longest: maxTimeout,
-    before: noteIntro,
-    ...about
-  }: SystemMetadata & { readonly longest?: number; readonly before: string },
+  { maxTimeout, before: noteIntro, ...about }: SystemMetadata & { readonly before: string },
 ): System {
   const check = `cluster.fault_detection.${kind}`;
   const timeout = `${check}.timeout`;
@@ -88,6 +89,7 @@ function defineChecks(
     ],
     model: (values) => ({
       interval: values[interval!]!,
+      roundTrip: true,
       use: 'fixed',
       with: {
         timeout: values[count!]! * (values[interval!]! + values[timeout!]!),
@@ -108,14 +110,10 @@ function defineChecks(
 
 /**
  * Defines the model of Elasticsearch or OpenSearch, with the checks of the master as a variant.
- * @param about describes the follower checks; `longest` is the largest timeout that the system accepts for
- * them
+ * @param about describes the follower checks
  * @param master describes the leader checks
  */
-export function defineElasticsearchSystem(
-  about: SystemMetadata & { readonly longest?: number },
-  master: SystemMetadata,
-): System {
+export function defineElasticsearchSystem(about: SystemMetadata, master: SystemMetadata): System {
   return {
     ...defineChecks('follower_check', {
       ...about,
@@ -143,15 +141,15 @@ const file = {
 export default defineElasticsearchSystem(
   {
     title: 'Elasticsearch',
-    version: 'elasticsearch@01ca585',
-    source: 'FollowersChecker.java',
+    version: 'Elasticsearch 9.1.5',
+    source: 'FollowersChecker.java l.71–92, 292–418',
     verified: 'source',
     file,
   },
   {
     title: 'Elasticsearch, checks of the master',
-    version: 'elasticsearch@0119533',
-    source: 'LeaderChecker.java',
+    version: 'Elasticsearch 9.1.5',
+    source: 'LeaderChecker.java l.65–85, 233–318',
     verified: 'source',
     file,
   },

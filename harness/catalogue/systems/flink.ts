@@ -2,11 +2,15 @@ import { logLines } from './logs/lines.ts';
 import { defineSystem, millisecondsSetting } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
+/** The default of heartbeat.rpc-failure-threshold. */
+const MAX_UNDELIVERABLE_HEARTBEATS = 2;
+
 export default defineSystem({
   title: 'Apache Flink',
-  version: 'apache/flink, HeartbeatManagerOptions',
-  source: 'flink-core/…/configuration/HeartbeatManagerOptions.java; HeartbeatServices.java',
-  verified: 'partly',
+  version: 'Apache Flink 2.1.0',
+  source:
+    'HeartbeatManagerOptions.java; HeartbeatManagerSenderImpl.java l.81; DefaultHeartbeatMonitor.java l.113–171',
+  verified: 'source',
   protocol: 'probe',
   transport: 'stream',
   crash: { who: 'a TaskManager', next: 'its tasks are rescheduled' },
@@ -30,14 +34,28 @@ export default defineSystem({
   ],
   model: (values) => ({
     interval: values['heartbeat.interval'],
+    roundTrip: true,
     use: 'fixed',
     with: { timeout: values['heartbeat.timeout'] },
   }),
+  conditions: {
+    assumed: 'the TaskManager is silent',
+    others: [
+      {
+        when: 'its host refuses connections',
+        model: ({ 'heartbeat.interval': interval, 'heartbeat.timeout': timeout }) => ({
+          interval,
+          roundTrip: true,
+          use: 'fixed',
+          with: { timeout: Math.min(timeout, MAX_UNDELIVERABLE_HEARTBEATS * interval) },
+        }),
+      },
+    ],
+  },
   problem: (values) =>
     values['heartbeat.timeout'] < values['heartbeat.interval']
       ? 'heartbeat.timeout must not be shorter than heartbeat.interval'
       : undefined,
-  note: 'The model covers an unresponsive TaskManager. If its host refuses connections, Flink gives up after two failed heartbeats.',
   file: { name: 'config.yaml', format: 'yaml', own: /^(?:job|task)manager\.\S+:/m },
   log: logLines({
     suspicion: 'heartbeat of TaskManager with id … timed out',

@@ -1,11 +1,17 @@
 import { defineSystem, millisecondsSetting, type System, secondsSetting } from './model/define.ts';
 import { ENABLED, unmodelledKey } from './model/unmodelled.ts';
 
+const VERSION = 'Apache Hadoop 3.4.2';
+
+/** The NameNode's monitor sleeps this long, and then looks whether the recheck interval has passed. */
+const MONITOR_SLEEP_MS = 5000;
+
 export default {
   ...defineSystem({
     title: 'Hadoop HDFS DataNodes',
-    version: 'apache/hadoop@0140a4d',
-    source: 'DatanodeManager; HeartbeatManager.java Monitor',
+    version: VERSION,
+    source:
+      'DFSConfigKeys.java; DatanodeManager.java l.309; HeartbeatManager.java l.537; BPServiceActor.java l.1207',
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
@@ -21,11 +27,17 @@ export default {
       ),
       'dfs.heartbeat.interval': secondsSetting('3s', 'Heartbeat interval.'),
     },
+    unmodelled: [
+      unmodelledKey(
+        'dfs.namenode.avoid.write.stale.datanode',
+        'The NameNode then checks once per dfs.namenode.stale.datanode.interval, so it finds dead DataNodes sooner',
+        { when: ENABLED },
+      ),
+    ],
     model(values) {
       const interval = values['dfs.heartbeat.interval'];
       const recheck = values['dfs.namenode.heartbeat.recheck-interval'];
-      // The monitor loop that runs the check adds up to 5 s to the recheck interval.
-      const check = recheck + 5000;
+      const check = (Math.floor(recheck / MONITOR_SLEEP_MS) + 1) * MONITOR_SLEEP_MS;
       return {
         interval,
         use: 'fixed',
@@ -38,8 +50,9 @@ export default {
   variants: {
     yarn: defineSystem({
       title: 'Hadoop YARN NodeManagers',
-      version: 'apache/hadoop YarnConfiguration',
-      source: 'YarnConfiguration.java; AbstractLivelinessMonitor.java; ResourceManager.java validateConfigs',
+      version: VERSION,
+      source:
+        'YarnConfiguration.java; AbstractLivelinessMonitor.java l.131; NMLivelinessMonitor.java l.44; ResourceManager.java l.706',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',

@@ -9,6 +9,7 @@ import {
 } from './model/define.ts';
 import { ENABLED, unmodelledKey } from './model/unmodelled.ts';
 
+const VERSION = 'Hazelcast 5.5.0';
 const PHI = 'hazelcast.heartbeat.phiaccrual.failuredetector';
 
 /** Returns the path of a property in hazelcast.yaml. The name is quoted because it contains dots. */
@@ -62,8 +63,9 @@ const file = {
 export default {
   ...defineSystem({
     title: 'Hazelcast',
-    version: 'hazelcast/hazelcast@009609e, 2022',
-    source: 'ClusterProperty.java',
+    version: VERSION,
+    source:
+      'ClusterProperty.java l.615, 631; ClusterHeartbeatManager.java; DeadlineClusterFailureDetector.java',
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
@@ -104,15 +106,16 @@ export default {
         },
       },
     ],
-    note: 'The model covers unresponsive members. If the connection closes, the member is removed immediately. Hazelcast ignores heartbeats that are delayed by more than half of hazelcast.max.no.heartbeat.seconds. After a process pause or clock jump of that length, a member resets its heartbeat timestamps for all peers.',
+    note: 'The model covers unresponsive members. A member whose host refuses connections is removed after a few attempts to reconnect, 100 ms apart. Hazelcast ignores heartbeats that are delayed by more than half of hazelcast.max.no.heartbeat.seconds. After a process pause or clock jump of that length, a member resets its heartbeat timestamps for all peers.',
     file,
     log,
   }),
   variants: {
     phi: defineSystem({
       title: 'Hazelcast with phi-accrual',
-      version: 'hazelcast/hazelcast@9445eea, 2021',
-      source: 'PhiAccrualFailureDetector.java, PhiAccrualClusterFailureDetector.java',
+      version: VERSION,
+      source:
+        'PhiAccrualFailureDetector.java; PhiAccrualClusterFailureDetector.java; ClusterHeartbeatManager.java',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',

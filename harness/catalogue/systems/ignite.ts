@@ -1,11 +1,25 @@
-import { defineSystem, millisecondsSetting } from './model/define.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import { defineSystem, millisecondsSetting, type SystemDetectorModel } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
+
+/**
+ * A node checks the next one in the ring. The timeout runs from the last acknowledgement, and starts again for
+ * each further address of the next node.
+ */
+function modelRingCheck(timeout: Ms, addresses: number): SystemDetectorModel {
+  return {
+    interval: Math.min(timeout / 3, 500),
+    roundTrip: true,
+    use: 'fixed',
+    with: { timeout: addresses * timeout },
+  };
+}
 
 export default defineSystem({
   title: 'Apache Ignite, GridGain',
-  version: 'IgniteConfiguration, ServerImpl.java l.417–421',
-  source: 'IgniteConfiguration.java',
-  verified: 'partly',
+  version: 'Apache Ignite 2.17.0',
+  source: 'IgniteConfiguration.java l.250; ServerImpl.java l.397–401, 3434–3847, 6372–6410',
+  verified: 'source',
   protocol: 'token',
   transport: 'stream',
   crash: { who: 'a node', next: 'its partitions move' },
@@ -29,10 +43,16 @@ export default defineSystem({
       { unless: ['0'] },
     ),
   ],
-  model({ failureDetectionTimeout: timeout }) {
-    const interval = Math.min(timeout / 3, 500);
-    return { interval, use: 'fixed', with: { timeout, check: interval } };
+  model: (values) => modelRingCheck(values.failureDetectionTimeout, 1),
+  conditions: {
+    assumed: 'the node has one address',
+    others: [
+      {
+        when: 'the node has two addresses',
+        model: (values) => modelRingCheck(values.failureDetectionTimeout, 2),
+      },
+    ],
   },
   limits: 'none',
-  note: 'failureDetectionTimeout has no effect if TcpDiscoverySpi sets socketTimeout, ackTimeout, maxAckTimeout or reconnectCount. The model omits connectionRecoveryTimeout, which can add 10 s.',
+  note: 'Each address of a node can take one failureDetectionTimeout. failureDetectionTimeout has no effect if TcpDiscoverySpi sets socketTimeout, ackTimeout, maxAckTimeout or reconnectCount. The model omits the repair of the ring, which can take up to connectionRecoveryTimeout (10 s).',
 });

@@ -1,6 +1,15 @@
+import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
 import type { CrashRecovery } from './model/crash-effect.ts';
-import { defineSystem, deriveSystemWithDefaults, millisecondsSetting, type System } from './model/define.ts';
+import {
+  defineSystem,
+  deriveSystemWithDefaults,
+  millisecondsSetting,
+  type SettingValues,
+  type System,
+  type SystemConditions,
+  type SystemDetectorModel,
+} from './model/define.ts';
 import type { UnmodelledKey } from './model/unmodelled.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
@@ -37,6 +46,41 @@ const log = logLines({
   trust: [/: unsuspecting (?<peer>\S+)/],
 });
 
+/** Any message counts as a heartbeat, and a member that has multicast one skips its next heartbeat. */
+function describeTraffic(model: (values: SettingValues) => SystemDetectorModel): SystemConditions {
+  const withInterval = (values: SettingValues, change: (interval: Ms) => Ms): SystemDetectorModel => {
+    const idle = model(values);
+    return { ...idle, interval: change(idle.interval) };
+  };
+  return {
+    assumed: 'the member is idle',
+    others: [
+      {
+        when: 'the member sends ten messages per second',
+        model: (values) => withInterval(values, (interval) => Math.min(interval, 100)),
+      },
+      {
+        when: 'a multicast suppresses every other heartbeat',
+        model: (values) => withInterval(values, (interval) => 2 * interval),
+      },
+    ],
+  };
+}
+
+function modelFdAll3(values: SettingValues): SystemDetectorModel {
+  const interval = values['FD_ALL3.interval']!;
+  const misses = Math.ceil(values['FD_ALL3.timeout']! / interval);
+  return { interval, use: 'missed', with: { mode: 'bitmap', misses, period: interval, grace: 0 } };
+}
+
+function modelFdAll(values: SettingValues): SystemDetectorModel {
+  return {
+    interval: values['FD_ALL.interval']!,
+    use: 'fixed',
+    with: { timeout: values['FD_ALL.timeout']!, check: values['FD_ALL.timeout_check_interval']! },
+  };
+}
+
 /** Defines the model of JGroups' FD_ALL3 protocol. Infinispan uses JGroups with the same values. */
 export function defineFdAll3System(about: SystemMetadata): System {
   return defineSystem({
@@ -60,15 +104,8 @@ export function defineFdAll3System(about: SystemMetadata): System {
       ),
     },
     unmodelled: [unmodelledVerification, unmodelledProtocols('FD_ALL')],
-    model(values) {
-      const interval = values['FD_ALL3.interval'];
-      const misses = Math.ceil(values['FD_ALL3.timeout'] / interval);
-      return {
-        interval,
-        use: 'missed',
-        with: { mode: 'bitmap', misses, period: interval, grace: 0 },
-      };
-    },
+    model: modelFdAll3,
+    conditions: describeTraffic(modelFdAll3),
     problem: (values) =>
       values['FD_ALL3.timeout'] <= values['FD_ALL3.interval']
         ? 'FD_ALL3.timeout must be longer than FD_ALL3.interval'
@@ -80,7 +117,7 @@ export function defineFdAll3System(about: SystemMetadata): System {
 export function defineFdAllSystem(about: SystemMetadata): System {
   return defineSystem({
     ...about,
-    verified: 'partly',
+    verified: 'source',
     protocol: 'heartbeat',
     transport: 'oneshot',
     crash,
@@ -90,14 +127,14 @@ export function defineFdAllSystem(about: SystemMetadata): System {
         tune: ['4s', '6s', '8s', '10s', '15s', '20s', '30s', '60s'],
       }),
       'FD_ALL.interval': millisecondsSetting('2s', 'Heartbeat interval.'),
-      'FD_ALL.timeout_check_interval': millisecondsSetting('2s', 'Interval between timeout checks.'),
+      // Infinispan's stacks set 1 s. A stack that omits the setting gets JGroups' default.
+      'FD_ALL.timeout_check_interval': millisecondsSetting('1s', 'Interval between timeout checks.', {
+        absent: '2s',
+      }),
     },
     unmodelled: [unmodelledVerification, unmodelledProtocols('FD_ALL3')],
-    model: (values) => ({
-      interval: values['FD_ALL.interval'],
-      use: 'fixed',
-      with: { timeout: values['FD_ALL.timeout'], check: values['FD_ALL.timeout_check_interval'] },
-    }),
+    model: modelFdAll,
+    conditions: describeTraffic(modelFdAll),
     warning: (values) =>
       values['FD_ALL.interval'] >= values['FD_ALL.timeout']
         ? 'FD_ALL.interval is not shorter than FD_ALL.timeout, so healthy members are suspected between heartbeats'
@@ -105,13 +142,13 @@ export function defineFdAllSystem(about: SystemMetadata): System {
   });
 }
 
-const VERSION = 'belaban/JGroups@06c847b';
+const VERSION = 'JGroups 5.4.8';
 const note =
   'The model covers the time until FD_ALL3 suspects a member. VERIFY_SUSPECT2 then sends a final probe, which adds 1 to 1.5 s.';
 const jgroups = defineFdAll3System({
   title: 'JGroups',
   version: VERSION,
-  source: 'FailureDetection.java l.31–34; FD_ALL3.java; VERIFY_SUSPECT2.java l.35',
+  source: 'FailureDetection.java l.29–32, 162–181, 330; FD_ALL3.java; VERIFY_SUSPECT2.java l.36',
   note: `${note} The tcp.xml that ships with JGroups uses different values (see jgroups:tcp).`,
 });
 
@@ -120,7 +157,12 @@ export default {
   variants: {
     tcp: deriveSystemWithDefaults(
       jgroups,
-      { title: 'JGroups with its tcp.xml', source: 'conf/tcp.xml l.18–19', note },
+      {
+        title: 'JGroups with its tcp.xml',
+        source: 'conf/tcp.xml l.27–28; FailureDetection.java; FD_ALL3.java',
+        transport: 'stream',
+        note,
+      },
       { 'FD_ALL3.interval': '5s' },
     ),
   },

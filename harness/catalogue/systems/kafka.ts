@@ -4,7 +4,7 @@ import { defineSystem, deriveSystemWithDefaults, millisecondsSetting, type Syste
 import { unmodelledKey } from './model/unmodelled.ts';
 import { realKafkaSystem } from './run/kafka.ts';
 
-const VERSION = 'apache/kafka@1eb7644, 2024-10';
+const VERSION = 'Apache Kafka 4.1.0';
 const GROUP = 'group.consumer';
 
 const brokerFile = {
@@ -88,7 +88,8 @@ const log = logLines({
 const consumers = defineSystem({
   title: 'Kafka consumers',
   version: VERSION,
-  source: 'ConsumerConfig.java l.404–413, 595; Heartbeat.java l.47; GroupCoordinatorConfig.java l.58, 62',
+  source:
+    'ConsumerConfig.java l.440–447, 631; AbstractCoordinator.java l.1513–1534; GroupCoordinatorConfig.java l.136, 141; GroupMetadataManager.java l.7039',
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
@@ -161,8 +162,9 @@ export default {
       consumers,
       {
         title: 'Kafka consumers up to 2.8',
-        version: 'apache/kafka 2.4.1, 2.8.2',
-        source: 'ConsumerConfig.java; KIP-735',
+        version: 'Apache Kafka 2.8.2',
+        source:
+          'ConsumerConfig.java l.354–361; AbstractCoordinator.java l.1400; GroupCoordinator.scala l.968',
         note: 'The defaults depend on the client version, not the broker version.',
       },
       { 'session.timeout.ms': '10s' },
@@ -170,7 +172,8 @@ export default {
     'new-protocol': defineSystem({
       title: 'Kafka consumers with group.protocol=consumer',
       version: VERSION,
-      source: 'GroupCoordinatorConfig.java l.95–115, 143, 155, 326–340',
+      source:
+        'GroupCoordinatorConfig.java l.157–177, 452–466; HeartbeatRequestState.java; GroupMetadataManager.java l.4430',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -212,7 +215,9 @@ export default {
           if (value > values[`${GROUP}.max.${name}`])
             return `${GROUP}.${name} must be at most ${GROUP}.max.${name}`;
         }
-        return undefined;
+        return values[`${GROUP}.heartbeat.interval.ms`]! >= values[`${GROUP}.session.timeout.ms`]!
+          ? `${GROUP}.heartbeat.interval.ms must be shorter than ${GROUP}.session.timeout.ms`
+          : undefined;
       },
       note: 'The brokers set these values for all consumers. Since 4.0, you can override them per group: kafka-configs --entity-type groups --alter --add-config consumer.session.timeout.ms=…',
       file: { ...brokerFile, note: 'Use the same values on all brokers.' },
@@ -220,7 +225,7 @@ export default {
     broker: defineSystem({
       title: 'Kafka brokers (KRaft)',
       version: VERSION,
-      source: 'KRaftConfigs.java l.48, 52; ControllerServer.scala l.227',
+      source: 'KRaftConfigs.java l.40, 44; BrokerLifecycleManager.scala l.571; QuorumController.java l.1631',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -233,11 +238,13 @@ export default {
         ),
         'broker.heartbeat.interval.ms': millisecondsSetting('2s', 'Heartbeat interval.'),
       },
-      model: (values) => ({
-        interval: values['broker.heartbeat.interval.ms'],
+      // The active controller looks for expired sessions eight times per session timeout.
+      model: ({ 'broker.heartbeat.interval.ms': interval, 'broker.session.timeout.ms': timeout }) => ({
+        interval,
         use: 'fixed',
-        with: { timeout: values['broker.session.timeout.ms'] },
+        with: { timeout, check: timeout / 8 },
       }),
+      note: 'If the active controller fails too, its successor starts the session timeout again.',
       warning: (values) =>
         values['broker.heartbeat.interval.ms'] >= values['broker.session.timeout.ms']
           ? 'broker.heartbeat.interval.ms is not shorter than broker.session.timeout.ms, so brokers are fenced repeatedly'
@@ -265,8 +272,8 @@ export default {
     quorum: defineSystem({
       title: 'Kafka controllers (KRaft)',
       version: VERSION,
-      source: 'QuorumConfig.java l.73–84; KafkaRaftClient.java l.3035; LeaderState.java l.59',
-      verified: 'partly',
+      source: 'QuorumConfig.java l.73–84; KafkaRaftClient.java l.173, 1542, 3154–3249; FollowerState.java',
+      verified: 'source',
       protocol: 'probe',
       transport: 'stream',
       crash: { who: 'the active controller', next: 'a new controller is elected' },
@@ -284,23 +291,24 @@ export default {
         ),
         'controller.quorum.election.backoff.max.ms': millisecondsSetting(
           '1s',
-          'Maximum random backoff before an election is retried.',
+          'Maximum backoff before a follower starts an election after the leader has resigned.',
         ),
       },
       // Followers fetch continuously, and each fetch can wait for up to 500 ms.
       model: (values) => ({
         interval: 500,
+        roundTrip: true,
         use: 'fixed',
         with: { timeout: values['controller.quorum.fetch.timeout.ms'] },
       }),
       limits: 'none',
-      note: 'The election starts as soon as the fetch timeout expires. If it has no winner, the next election starts 1 to 2 s later.',
+      note: 'A follower asks for pre-votes as soon as its fetch timeout expires, and is elected once a majority has timed out. If an election has no winner, the next election starts 1 to 2 s later.',
       file: brokerFile,
     }),
     zookeeper: defineSystem({
       title: 'Kafka brokers with ZooKeeper',
-      version: VERSION,
-      source: 'ZkConfigs.java l.86',
+      version: 'Apache Kafka 3.9.1, Apache ZooKeeper 3.9.4',
+      source: 'ZkConfigs.java l.86; ClientCnxn.java l.1263; ExpiryQueue.java l.53',
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',

@@ -9,10 +9,10 @@ const file = {
 export default defineElasticsearchSystem(
   {
     title: 'OpenSearch',
-    version: 'OpenSearch@04b4cb6',
-    source: 'FollowersChecker.java',
+    version: 'OpenSearch 3.2.0',
+    source: 'FollowersChecker.java l.95–118, 374–457',
     verified: 'source',
-    longest: 60_000,
+    maxTimeout: 150_000,
     file: {
       ...file,
       note: 'Apply the change with a rolling restart of the nodes. follower_check.timeout can also be changed at runtime through the cluster settings API.',
@@ -20,9 +20,13 @@ export default defineElasticsearchSystem(
   },
   {
     title: 'OpenSearch, checks of the cluster manager',
-    version: 'OpenSearch@015c9e9',
-    source: 'LeaderChecker.java',
+    version: 'OpenSearch 3.2.0',
+    source: 'LeaderChecker.java l.90–112, 283–386',
     verified: 'source',
-    file: { ...file, note: 'Apply the change with a rolling restart of the nodes.' },
+    maxTimeout: 60_000,
+    file: {
+      ...file,
+      note: 'Apply the change with a rolling restart of the nodes. leader_check.timeout can also be changed at runtime through the cluster settings API.',
+    },
   },
 );

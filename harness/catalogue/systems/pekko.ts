@@ -3,13 +3,14 @@ import { defineSystem, type System } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 import { realPekkoSystem } from './run/pekko.ts';
 
-const VERSION = 'apache/pekko@9d97713, 2026-08';
+const VERSION = 'Apache Pekko 1.2.1';
 
 export default {
   ...defineAkkaClusterSystem('pekko', {
     title: 'Apache Pekko Cluster',
     version: VERSION,
-    source: 'cluster/src/main/resources/reference.conf l.183–273, 409',
+    source:
+      'cluster/src/main/resources/reference.conf l.152–216, 409; ClusterHeartbeat.scala; ClusterDaemon.scala l.416',
   }),
   run: realPekkoSystem,
   variants: {
@@ -17,14 +18,14 @@ export default {
       'pekko',
       { version: VERSION, name: 'Apache Pekko' },
       {
-        crossDc: 'cluster/src/main/resources/reference.conf l.253–273',
-        remoteWatch: 'remote/src/main/resources/reference.conf l.216–250',
+        crossDc: 'cluster/src/main/resources/reference.conf l.265–268',
+        remoteWatch: 'remote/src/main/resources/reference.conf l.225–254',
       },
     ),
     'classic-transport': defineSystem({
       title: 'Apache Pekko classic remoting, transport',
       version: VERSION,
-      source: 'remote/src/main/resources/reference.conf l.319; PekkoProtocolTransport.scala l.613',
+      source: 'remote/src/main/resources/reference.conf l.328–335; PekkoProtocolTransport.scala l.603–616',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',

@@ -8,7 +8,7 @@ export default {
   ...defineSystem({
     title: 'ScyllaDB',
     version: VERSION,
-    source: 'gms/gossiper.cc failure_detector_loop_for_node; db/config.cc l.907',
+    source: 'gms/gossiper.cc l.948–989; db/config.cc l.907',
     verified: 'source',
     protocol: 'probe',
     transport: 'stream',
@@ -22,10 +22,16 @@ export default {
         },
       ),
     },
-    // ScyllaDB probes each node every 2 s.
+    // A node sends the next echo 2 s after a reply, and waits 2 s longer than the setting for its answer.
     model({ failure_detector_timeout_in_ms: silence }) {
-      const timeout = 2000 + silence;
-      return { interval: 2000, use: 'fixed', with: { timeout, check: 2000, answerTimeout: timeout } };
+      const interval = 2000;
+      const answerTimeout = interval + silence;
+      return {
+        interval,
+        roundTrip: true,
+        use: 'fixed',
+        with: { timeout: interval + answerTimeout, answerTimeout },
+      };
     },
     limits: 'none',
     note: 'ScyllaDB no longer uses φ. It still accepts phi_convict_threshold, which has no effect.',
@@ -48,7 +54,8 @@ export default {
     raft: defineSystem({
       title: 'ScyllaDB Raft group 0',
       version: VERSION,
-      source: 'service/direct_failure_detector/failure_detector.cc l.548–592; raft_group_registry.cc l.279',
+      source:
+        'service/direct_failure_detector/failure_detector.cc l.543–603; raft_group_registry.cc l.279; main.cc l.1845',
       verified: 'source',
       protocol: 'probe',
       transport: 'stream',
@@ -59,11 +66,12 @@ export default {
           'Timeout of one ping. A node whose replies always take longer is marked as down.',
         ),
       },
-      model: ({ direct_failure_detector_ping_timeout_in_ms: limit }) => ({
-        interval: 100,
-        use: 'fixed',
-        with: { timeout: 2000, answerTimeout: limit },
-      }),
+      model({ direct_failure_detector_ping_timeout_in_ms: answerTimeout }) {
+        const interval = 100;
+        // The node is marked as down as soon as the last ping that could be answered within 2 s has failed.
+        const timeout = 2000 - Math.max(0, interval - answerTimeout);
+        return { interval, roundTrip: true, use: 'fixed', with: { timeout, answerTimeout } };
+      },
       limits: 'none',
       note: 'A node is marked as down after 2 s without a reply. This timeout is not configurable.',
       file,

@@ -6,9 +6,10 @@ const FALLBACK_INTERVAL = 'spark.storage.blockManagerTimeoutIntervalMs';
 
 export default defineSystem({
   title: 'Apache Spark executors',
-  version: 'apache/spark 3',
-  source: 'HeartbeatReceiver.scala; SparkConf.scala validateSettings',
-  verified: 'partly',
+  version: 'Apache Spark 4.0.1',
+  source:
+    'HeartbeatReceiver.scala l.84–117, 210; Heartbeater.scala; config/Network.scala; config/package.scala',
+  verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
   crash: { who: 'an executor', next: 'its tasks are rescheduled' },

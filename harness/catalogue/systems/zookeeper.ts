@@ -1,4 +1,5 @@
 import type { Ms } from '../../base/model/cluster.ts';
+import { formatDelayDistribution } from '../../base/stats/delays.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { logLines } from './logs/lines.ts';
 import {
@@ -7,11 +8,12 @@ import {
   numberSetting,
   type SettingValues,
   type System,
+  type SystemDetectorModel,
 } from './model/define.ts';
 import { realZookeeperSystem } from './run/zookeeper.ts';
 import { zookeeperClientLibraries } from './zookeeper-clients.ts';
 
-const VERSION = 'apache/zookeeper@53a78e3';
+const VERSION = 'Apache ZooKeeper 3.9.4';
 const file = {
   name: 'zoo.cfg',
   format: 'properties',
@@ -32,13 +34,36 @@ function negotiateSessionTimeout(values: SettingValues): Ms {
   return Math.max(minTimeout, Math.min(values['sessionTimeout'] ?? 0, maxTimeout));
 }
 
+/** Clients ping three times per session timeout, and the leader checks for expired sessions once per tick. */
+function modelSession(values: SettingValues): SystemDetectorModel {
+  const timeout = negotiateSessionTimeout(values);
+  return { interval: Math.floor(timeout / 3), use: 'fixed', with: { timeout, check: values['tickTime']! } };
+}
+
+/**
+ * A follower tells the leader about its clients only when it answers a ping, twice per tick. A client must be
+ * heard before the last such report within the session timeout, and its last ping is reported late.
+ */
+function modelFollowerSession(values: SettingValues): SystemDetectorModel {
+  const direct = modelSession(values);
+  const session = negotiateSessionTimeout(values);
+  const reportInterval = values['tickTime']! / 2;
+  const remainder = session > reportInterval ? session % reportInterval : 0;
+  const randomDelay = formatDelayDistribution([
+    { quantile: 0, delay: 0 },
+    { quantile: 1, delay: remainder + reportInterval },
+  ]);
+  return { ...direct, with: { ...direct.with, timeout: session - remainder, randomDelay } };
+}
+
 export default {
   ...defineSystem({
     title: 'ZooKeeper servers',
     version: VERSION,
-    source: 'Leader.java l.778; Learner.java l.815; conf/zoo_sample.cfg; ZooKeeperServer.java l.198',
+    source:
+      'Leader.java l.778; LearnerHandler.java l.641; Learner.java l.815; conf/zoo_sample.cfg; ZooKeeperServer.java l.198',
     verified: 'source',
-    protocol: 'heartbeat',
+    protocol: 'probe',
     transport: 'stream',
     crash: { who: 'a server', next: 'the leader drops it' },
     prefixes: ['zoo', 'zk'],
@@ -54,6 +79,7 @@ export default {
     },
     model: ({ tickTime, syncLimit }) => ({
       interval: tickTime / 2,
+      roundTrip: true,
       use: 'fixed',
       with: { timeout: tickTime * syncLimit },
     }),
@@ -90,7 +116,8 @@ export default {
     session: defineSystem({
       title: 'ZooKeeper sessions',
       version: VERSION,
-      source: 'ClientCnxn.java l.446, 1252; QuorumPeerConfig.java l.464–468; ExpiryQueue.java l.53',
+      source:
+        'ClientCnxn.java l.1263, 1419; ZooKeeperServer.java l.1394, 1403; ExpiryQueue.java l.53; Learner.java l.893',
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
@@ -112,15 +139,16 @@ export default {
           { path: 'zookeeper.session.timeout' },
         ),
       },
-      // ZooKeeper clients ping three times per session timeout, and servers check for expired sessions once
-      // per tick.
-      model(values) {
-        const session = negotiateSessionTimeout(values);
-        return {
-          interval: Math.floor(session / 3),
-          use: 'fixed',
-          with: { timeout: session, check: values.tickTime },
-        };
+      model: modelSession,
+      conditions: {
+        assumed: 'the client is idle, on the leader or a standalone server',
+        others: [
+          { when: 'the client is on a follower', model: modelFollowerSession },
+          {
+            when: 'the client sends ten requests per second',
+            model: (values) => ({ ...modelSession(values), interval: 100 }),
+          },
+        ],
       },
       problem: ({ tickTime, minSessionTimeout: minTimeout, maxSessionTimeout: maxTimeout }) =>
         (minTimeout || 2 * tickTime) > (maxTimeout || 20 * tickTime)

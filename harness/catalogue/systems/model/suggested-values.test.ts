@@ -131,9 +131,12 @@ const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
   'elasticsearch:leader-check': CHECKS(LEADER!),
   opensearch: [
     ...CHECKS(FOLLOWER!),
-    ['FollowersChecker.java: at most 60 s', between(`${FOLLOWER}.timeout`, 1, 60_000)],
+    ['FollowersChecker.java: at most 150 s', between(`${FOLLOWER}.timeout`, 1, 150_000)],
   ],
-  'opensearch:leader-check': CHECKS(LEADER!),
+  'opensearch:leader-check': [
+    ...CHECKS(LEADER!),
+    ['LeaderChecker.java: at most 60 s', between(`${LEADER}.timeout`, 1, 60_000)],
+  ],
   erlang: [['kernel: net_tickintensity', between('net_tickintensity', 4, 1000)]],
   etcd: [
     ['embed/config.go l.987', (v) => 5 * v['heartbeat-interval']! <= v['election-timeout']!],

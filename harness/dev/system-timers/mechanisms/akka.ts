@@ -1,0 +1,130 @@
+/**
+ * Akka and Pekko ping on one timer and look for unreachable peers on another (ClusterHeartbeat.scala,
+ * ClusterDaemon.scala, RemoteWatcher.scala). Hazelcast has the same φ, but its heartbeats go one way
+ * (ClusterHeartbeatManager.java).
+ */
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { SystemTimers } from '../define.ts';
+import type { World } from '../world.ts';
+
+interface Monitor {
+  heard(): void;
+  isAvailable(): boolean;
+}
+
+interface PhiSettings {
+  readonly interval: Ms;
+  readonly pause: Ms;
+  readonly threshold: number;
+  readonly minDeviation: Ms;
+}
+
+/** The gaps of a calm network are all alike, so the window holds only the interval, and no deviation. */
+function createPhiMonitor({ now }: World, settings: PhiSettings): Monitor {
+  let last = 0;
+  return {
+    heard() {
+      last = now();
+    },
+    isAvailable() {
+      const deviations = (now() - last - settings.interval - settings.pause) / settings.minDeviation;
+      const odds = Math.exp(deviations * (1.5976 + 0.070566 * deviations ** 2));
+      return Math.log10(1 + odds) < settings.threshold;
+    },
+  };
+}
+
+function createDeadlineMonitor({ now }: World, timeout: Ms): Monitor {
+  let last = 0;
+  return {
+    heard() {
+      last = now();
+    },
+    isAvailable: () => now() < last + timeout,
+  };
+}
+
+function startReaper({ observer, suspect }: World, period: Ms, monitor: Monitor): void {
+  observer.every(period, () => {
+    if (!monitor.isAvailable()) suspect();
+  });
+}
+
+function startPings(world: World, interval: Ms, reaperPeriod: Ms, monitor: Monitor): void {
+  world.observer.every(interval, () => world.peer.receive(monitor.heard));
+  startReaper(world, reaperPeriod, monitor);
+}
+
+const HAZELCAST_PHI = 'hazelcast.heartbeat.phiaccrual.failuredetector';
+
+export default [
+  {
+    models: ['akka', 'pekko'],
+    otherValues: {
+      'heartbeat-interval': 2000,
+      'min-std-deviation': 500,
+      'unreachable-nodes-reaper-interval': 3000,
+    },
+    start(world, values) {
+      const interval = values['heartbeat-interval']!;
+      const monitor = createPhiMonitor(world, {
+        interval,
+        pause: values['acceptable-heartbeat-pause']!,
+        threshold: values['threshold']!,
+        minDeviation: values['min-std-deviation']!,
+      });
+      startPings(world, interval, values['unreachable-nodes-reaper-interval']!, monitor);
+    },
+  },
+  {
+    models: ['akka:remote-watch', 'pekko:remote-watch'],
+    otherValues: { 'heartbeat-interval': 3000, 'acceptable-heartbeat-pause': 2000 },
+    start(world, values) {
+      const interval = values['heartbeat-interval']!;
+      const monitor = createPhiMonitor(world, {
+        interval,
+        pause: values['acceptable-heartbeat-pause']!,
+        threshold: values['threshold']!,
+        minDeviation: 100,
+      });
+      startPings(world, interval, 1000, monitor);
+    },
+  },
+  {
+    models: ['akka:cross-dc', 'pekko:cross-dc'],
+    otherValues: { 'heartbeat-interval': 5000, 'acceptable-heartbeat-pause': 3000 },
+    start(world, values) {
+      const interval = values['heartbeat-interval']!;
+      const monitor = createDeadlineMonitor(world, interval + values['acceptable-heartbeat-pause']!);
+      startPings(world, interval, 1000, monitor);
+    },
+  },
+  {
+    // Each end sends and checks on one timer of its own (PekkoProtocolTransport.scala).
+    models: ['pekko:classic-transport'],
+    otherValues: {},
+    start(world) {
+      const monitor = createDeadlineMonitor(world, 4000 + 120_000);
+      world.peer.every(4000, monitor.heard);
+      startReaper(world, 4000, monitor);
+    },
+  },
+  {
+    models: ['hazelcast:phi'],
+    otherValues: {
+      'hazelcast.max.no.heartbeat.seconds': 10_000,
+      [`${HAZELCAST_PHI}.min.std.dev.millis`]: 1000,
+    },
+    start(world, values) {
+      const interval = values['hazelcast.heartbeat.interval.seconds']!;
+      const monitor = createPhiMonitor(world, {
+        interval,
+        pause: values['hazelcast.max.no.heartbeat.seconds']!,
+        threshold: values[`${HAZELCAST_PHI}.threshold`]!,
+        minDeviation: values[`${HAZELCAST_PHI}.min.std.dev.millis`]!,
+      });
+      world.peer.every(interval, monitor.heard);
+      startReaper(world, interval, monitor);
+    },
+  },
+] satisfies SystemTimers[];

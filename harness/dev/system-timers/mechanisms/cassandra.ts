@@ -1,0 +1,65 @@
+/**
+ * Once a second, each Cassandra node raises its heartbeat, swaps what it knows with a random node and sometimes
+ * a seed, and judges the silence of the others (Gossiper.java, FailureDetector.java).
+ */
+import { Rng } from '../../../base/stats/random.ts';
+import type { SystemTimers } from '../define.ts';
+import type { World } from '../world.ts';
+
+const PEER = 0;
+const OBSERVER = 1;
+const MAX_GAP_MS = 2000;
+
+function startGossip(
+  { observer, peer, now, between, suspect }: World,
+  threshold: number,
+  nodes: number,
+): void {
+  // Partners are drawn evenly in every run. No choice of them is the worst, because a node can be left out of
+  // any number of rounds, so the extremes are those of the sample.
+  const rng = new Rng(Math.floor(between(0, 2 ** 31)), 'gossip partners');
+  const drawNode = (): number => Math.floor(rng.float() * nodes);
+  const seed = drawNode();
+  const knownHeartbeat = new Array<number>(nodes).fill(0);
+  let lastNews = 0;
+  let sumOfGaps = MAX_GAP_MS;
+  let gaps = 1;
+
+  const swap = (a: number, b: number): void => {
+    const newest = Math.max(knownHeartbeat[a]!, knownHeartbeat[b]!);
+    if ((a === OBSERVER || b === OBSERVER) && newest > knownHeartbeat[OBSERVER]!) {
+      if (now() - lastNews <= MAX_GAP_MS) {
+        sumOfGaps += now() - lastNews;
+        gaps++;
+      }
+      lastNews = now();
+    }
+    knownHeartbeat[a] = newest;
+    knownHeartbeat[b] = newest;
+  };
+  const gossip = (from: number, to: number): void => {
+    if (to === PEER) peer.receive(() => swap(from, to));
+    else swap(from, to);
+  };
+
+  for (let node = 0; node < nodes; node++) {
+    (node === PEER ? peer : observer).every(1000, () => {
+      if (node === PEER) knownHeartbeat[PEER]!++;
+      const partner = (node + 1 + Math.floor(rng.float() * (nodes - 1))) % nodes;
+      gossip(node, partner);
+      if (partner !== seed && node !== seed && rng.float() < 1 / (nodes - 1)) gossip(node, seed);
+      if (node === OBSERVER && (now() - lastNews) / (sumOfGaps / gaps) / Math.LN10 > threshold) suspect();
+    });
+  }
+}
+
+export default [
+  {
+    models: ['cassandra'],
+    otherValues: { phi_convict_threshold: 12 },
+    otherNodes: 10,
+    // Cassandra averages the last 1,000 gaps. The mean of 300 is nearly as steady.
+    warmup: 300_000,
+    start: (world, values, nodes) => startGossip(world, values['phi_convict_threshold']!, nodes),
+  },
+] satisfies SystemTimers[];
