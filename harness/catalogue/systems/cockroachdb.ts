@@ -1,9 +1,29 @@
 import { logLines } from './logs/lines.ts';
+import { describeWriteConditions } from './model/busy-peer.ts';
 import { recoveryByElection } from './model/crash-effect.ts';
-import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
+import {
+  defineSystem,
+  durationSetting,
+  numberSetting,
+  type SettingValues,
+  type System,
+} from './model/define.ts';
+import { modelIdlePing } from './model/idle-ping.ts';
+import { modelRaftTicks } from './model/raft-ticks.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
-const about = { version: 'cockroachdb, 2024', source: 'pkg/base/config.go' };
+const VERSION = 'cockroachdb/cockroach@200d56f';
+
+/** The longest wait of a follower whose leader has lost its support: 4 ticks of jitter, of 500 ms each. */
+const MAX_CAMPAIGN_DELAY_MS = 2000;
+
+const raftModel = (values: SettingValues) =>
+  modelRaftTicks({
+    tick: values['COCKROACH_RAFT_TICK_INTERVAL']!,
+    heartbeatTicks: values['COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS']!,
+    electionTicks: values['COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS']!,
+    jitterTicks: values['COCKROACH_RAFT_ELECTION_TIMEOUT_JITTER_TICKS']!,
+  });
 
 /**
  * The setting for the maximum clock skew. A leaseholder stops serving this long before other nodes may take
@@ -13,12 +33,22 @@ const maxOffset = durationSetting('500ms', 'Maximum clock offset between nodes (
 
 export default {
   ...defineSystem({
-    ...about,
     title: 'CockroachDB store liveness',
+    version: VERSION,
+    source:
+      'pkg/base/config.go; pkg/kv/kvserver/storeliveness/support_manager.go@02cc96c, leases/status.go@1348de7',
     verified: 'source',
     protocol: 'lease',
     transport: 'stream',
-    crash: { who: 'a store', next: 'its leases move to other nodes' },
+    crash: {
+      who: 'a store',
+      next: 'its leases move to other nodes',
+      // A lease moves with its Raft leadership, to whichever of two followers campaigns first.
+      takes(detectionTime, luck) {
+        const campaign = () => detectionTime() + luck() * MAX_CAMPAIGN_DELAY_MS;
+        return Math.min(campaign(), campaign());
+      },
+    },
     settings: {
       COCKROACH_STORE_LIVENESS_SUPPORT_DURATION: durationSetting(
         '3s',
@@ -58,8 +88,9 @@ export default {
   }),
   variants: {
     'node-liveness': defineSystem({
-      ...about,
       title: 'CockroachDB node liveness',
+      version: VERSION,
+      source: 'pkg/base/config.go; pkg/kv/kvserver/liveness/liveness.go@0116efa, leases/status.go@1348de7',
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
@@ -92,8 +123,9 @@ export default {
           : undefined,
     }),
     raft: defineSystem({
-      ...about,
       title: 'CockroachDB Raft',
+      version: VERSION,
+      source: 'pkg/base/config.go; pkg/raft/raft.go@ab0193c',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -106,26 +138,23 @@ export default {
             tune: [3, 4, 6, 8, 10, 15, 20],
           },
         ),
+        COCKROACH_RAFT_ELECTION_TIMEOUT_JITTER_TICKS: numberSetting(
+          4,
+          'A follower waits for a random number of further ticks below this one.',
+        ),
         COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: numberSetting(2, 'Ticks between heartbeats.'),
         COCKROACH_RAFT_TICK_INTERVAL: durationSetting('500ms', 'Length of a tick.'),
       },
-      // Each replica waits for a random time between one and two election timeouts.
-      model: (values) => {
-        const tick = values.COCKROACH_RAFT_TICK_INTERVAL;
-        const timeout = values.COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS * tick;
-        return {
-          interval: values.COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS * tick,
-          use: 'fixed',
-          with: { timeout, check: timeout },
-        };
-      },
+      model: raftModel,
+      conditions: describeWriteConditions(raftModel),
       limits: 'none',
-      note: 'The election timeout is randomized between 2 and 4 s. With leader leases (since 25.1), an election starts as soon as store liveness expires, regardless of this timeout.',
+      note: 'The model covers ranges without leader leases. With them, Raft sends no heartbeats: once store liveness expires, a follower waits only for the jitter. Older versions have no setting for the jitter, which then equals the election timeout.',
     }),
     rpc: defineSystem({
-      ...about,
       title: 'CockroachDB RPC heartbeat',
-      verified: 'partly',
+      version: VERSION,
+      source: 'pkg/base/config.go; pkg/rpc/peer.go@e5512c8, keepalive.go@043992b',
+      verified: 'source',
       protocol: 'probe',
       transport: 'stream',
       crash: { who: 'a node', next: 'its connections are closed' },
@@ -144,14 +173,9 @@ export default {
           unless: ['2s'],
         }),
       ],
-      model: (values) => ({
-        interval: 1000,
-        use: 'fixed',
-        with: {
-          timeout: 1000 + values.COCKROACH_RPC_HEARTBEAT_TIMEOUT,
-          answerTimeout: values.COCKROACH_RPC_HEARTBEAT_TIMEOUT,
-        },
-      }),
+      // Each ping follows one second after the last reply, whatever else the connection carries.
+      model: (values) => modelIdlePing(1000, values.COCKROACH_RPC_HEARTBEAT_TIMEOUT),
+      note: 'The model covers the connections that a node opens. gRPC’s keepalive closes those that it has accepted after 6 s of silence, regardless of this timeout.',
       limits: 'none',
     }),
   },

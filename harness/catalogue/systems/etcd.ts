@@ -1,17 +1,32 @@
-import { getShortKeepaliveWarning } from './grpc.ts';
+import { GRPC_VERSION, getShortKeepaliveWarning, modelGrpcKeepalive } from './grpc.ts';
 import { logLines } from './logs/lines.ts';
+import { describeWriteConditions } from './model/busy-peer.ts';
 import { recoveryByElection } from './model/crash-effect.ts';
-import { defineSystem, durationSetting, millisecondsSetting, type System } from './model/define.ts';
+import {
+  defineSystem,
+  durationSetting,
+  millisecondsSetting,
+  type SettingValues,
+  type System,
+} from './model/define.ts';
+import { describeIdleConditions } from './model/idle-ping.ts';
+import { modelEtcdServer } from './model/raft-ticks.ts';
 import { realEtcdSystem } from './run/etcd.ts';
 
-const VERSION = 'etcd-io/etcd@c34dc7e';
+const VERSION = 'etcd v3.7.5';
+
+const raftModel = (values: SettingValues) =>
+  modelEtcdServer(values['heartbeat-interval']!, values['election-timeout']!);
+
+const keepaliveModel = (values: SettingValues) =>
+  modelGrpcKeepalive(values['grpc-keepalive-interval']!, values['grpc-keepalive-timeout']!);
 
 export default {
   ...defineSystem({
     title: 'etcd',
-    version: VERSION,
-    source: 'server/embed/config.go l.520, 987; etcdserver/server.go l.344',
-    verified: 'partly',
+    version: `${VERSION}, etcd-io/raft v3.7.0`,
+    source: 'server/embed/config.go; raft.go tickElection',
+    verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
     crash: recoveryByElection('the leader'),
@@ -26,12 +41,8 @@ export default {
       ),
       'heartbeat-interval': millisecondsSetting('100ms', 'Interval between the leader’s heartbeats.'),
     },
-    // A follower counts between one and two election timeouts in ticks. The first tick can come at once.
-    model: (values) => {
-      const tick = values['heartbeat-interval'];
-      const timeout = Math.max(2, Math.floor(values['election-timeout'] / tick)) * tick;
-      return { interval: tick, use: 'fixed', with: { timeout: timeout - tick, check: timeout } };
-    },
+    model: raftModel,
+    conditions: describeWriteConditions(raftModel),
     problem(values) {
       if (values['election-timeout'] > 50_000) return 'election-timeout must be at most 50000';
       return values['election-timeout'] < 5 * values['heartbeat-interval']
@@ -45,7 +56,7 @@ export default {
       interval: { name: 'heartbeat-interval', from: 0.5, to: 1.5 },
       source: 'etcd’s tuning guide',
     },
-    note: 'The effective timeout is randomized between one and two election timeouts. heartbeat-interval should be close to the round-trip time between members.',
+    note: 'A follower counts a random one to two election timeouts in ticks of heartbeat-interval, so it can time out one tick early. heartbeat-interval should be close to the round-trip time between members.',
     file: {
       name: 'etcd.yaml',
       format: 'yaml',
@@ -117,8 +128,8 @@ export default {
   variants: {
     grpc: defineSystem({
       title: 'etcd clients, gRPC keepalive',
-      version: VERSION,
-      source: 'server/embed/config.go l.67–69',
+      version: `${VERSION}, ${GRPC_VERSION}`,
+      source: 'server/embed/config.go, etcd.go; internal/transport/http2_server.go keepalive',
       verified: 'source',
       protocol: 'probe',
       transport: 'stream',
@@ -132,14 +143,8 @@ export default {
           'Time to wait for a ping response before closing the connection.',
         ),
       },
-      model: (values) => ({
-        interval: values['grpc-keepalive-interval'],
-        use: 'fixed',
-        with: {
-          timeout: values['grpc-keepalive-interval'] + values['grpc-keepalive-timeout'],
-          answerTimeout: values['grpc-keepalive-timeout'],
-        },
-      }),
+      model: keepaliveModel,
+      conditions: describeIdleConditions(keepaliveModel),
       warning: (values) => getShortKeepaliveWarning(values['grpc-keepalive-interval']),
     }),
   },

@@ -1,11 +1,27 @@
 import type { Ms } from '../../base/model/cluster.ts';
-import { defineSystem, durationSetting } from './model/define.ts';
+import {
+  defineSystem,
+  durationSetting,
+  type SettingValues,
+  type SystemDetectorModel,
+} from './model/define.ts';
+import { describeIdleConditions, modelIdlePing } from './model/idle-ping.ts';
 import { DISABLED, unmodelledKey } from './model/unmodelled.ts';
 
-/** Returns a warning if the keepalive interval is below 1 s, the minimum that gRPC-Go servers enforce. */
-export function getShortKeepaliveWarning(interval: Ms): string | undefined {
-  return interval < 1000 ? 'gRPC-Go raises a keepalive time below 1 s to 1 s' : undefined;
+/** The shortest keepalive time of a gRPC-Go server (server.go, KeepaliveParams). */
+const MIN_KEEPALIVE_TIME_MS = 1000;
+
+export const GRPC_VERSION = 'grpc-go v1.86.0';
+
+export function getShortKeepaliveWarning(time: Ms): string | undefined {
+  return time < MIN_KEEPALIVE_TIME_MS ? 'gRPC-Go raises a keepalive time below 1 s to 1 s' : undefined;
 }
+
+export function modelGrpcKeepalive(time: Ms, timeout: Ms): SystemDetectorModel {
+  return modelIdlePing(time > 0 ? Math.max(time, MIN_KEEPALIVE_TIME_MS) : time, timeout);
+}
+
+const model = (values: SettingValues) => modelGrpcKeepalive(values['Time']!, values['Timeout']!);
 
 /**
  * Maps the keepalive option names of other gRPC implementations (Java, and those built on the C core) to the
@@ -20,8 +36,8 @@ const names = {
 
 export default defineSystem({
   title: 'gRPC-Go servers, keepalive',
-  version: 'grpc/grpc-go@4793ad0',
-  source: 'internal/transport/defaults.go l.31–40; keepalive.go; server.go l.346',
+  version: GRPC_VERSION,
+  source: 'internal/transport/defaults.go, http2_server.go keepalive; server.go KeepaliveParams',
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
@@ -44,11 +60,8 @@ export default defineSystem({
       { when: DISABLED },
     ),
   ],
-  model: ({ Time, Timeout }) => ({
-    interval: Time,
-    use: 'fixed',
-    with: { timeout: Time + Timeout, answerTimeout: Timeout },
-  }),
+  model,
+  conditions: describeIdleConditions(model),
   warning: ({ Time }) => getShortKeepaliveWarning(Time),
   libraries: [
     { used: /\bServerParameters\b|\bgrpc\.(?:aio\.)?server\(|ServerBuilder\b|new grpc\.Server\b/, names },
@@ -61,5 +74,5 @@ export default defineSystem({
           : 'This file configures a client. The server has its own keepalive settings and may close an unresponsive connection earlier',
     },
   ],
-  note: 'Clients send no pings by default. When the model is scaled to a short heartbeat interval, the 20 s ping timeout becomes shorter than normal jitter.',
+  note: 'Clients send no pings by default. Timeout also becomes the socket’s TCP_USER_TIMEOUT, so a server that sends data to a failed host closes the connection after Timeout alone.',
 });

@@ -4,12 +4,18 @@ import {
   deriveSystemWithDefaults,
   durationSetting,
   numberSetting,
+  type SettingValues,
   type System,
   secondsSetting,
 } from './model/define.ts';
+import { describeIdleConditions, modelIdlePing } from './model/idle-ping.ts';
+import { tabulateDelay, waitForRandomTimer } from './model/random-timing.ts';
 import { DISABLED, unmodelledKey } from './model/unmodelled.ts';
 
-const VERSION = 'kubernetes@0d17311';
+const VERSION = 'Kubernetes v1.37.3';
+
+const healthCheckModel = (values: SettingValues) =>
+  modelIdlePing(values['HTTP2_READ_IDLE_TIMEOUT_SECONDS']!, values['HTTP2_PING_TIMEOUT_SECONDS']!);
 
 /**
  * Matches a log line about a lease, either as plain text or with the structured fields that client-go uses
@@ -27,9 +33,8 @@ const flagLine = (name: string): RegExp => new RegExp(`FLAG: --leader-elect(?:io
  */
 const leaderElection = defineSystem({
   title: 'Kubernetes leader election',
-  version: 'kubernetes/client-go@32ce75a, kubernetes-sigs/controller-runtime@86a0d40',
-  source:
-    'client-go tools/leaderelection/leaderelection.go l.76–90; controller-runtime pkg/manager/internal.go l.54',
+  version: 'client-go v0.38.0, controller-runtime v0.25.3',
+  source: 'tools/leaderelection/leaderelection.go; pkg/manager/internal.go',
   verified: 'source',
   protocol: 'lease',
   transport: 'stream',
@@ -37,12 +42,8 @@ const leaderElection = defineSystem({
     who: 'the leader',
     next: 'another replica takes over',
     needs: 'the API server',
-    // Two polling delays add to the lease duration. A standby replica sees the last renewal only at its next
-    // poll, and it sees the expiry only at a later poll.
-    takes: (_, random, values) => {
-      const pollDelay = () => random() * values['retry-period']! * (1 + 1.2 * random());
-      return values['lease-duration']! + pollDelay() + pollDelay();
-    },
+    // A standby acquires the lease in the poll that finds it expired.
+    takes: (detectionTime) => detectionTime(),
   },
   prefixes: ['leader', 'elect', 'election', 'manager', 'controller', 'operator'],
   settings: {
@@ -81,8 +82,17 @@ const leaderElection = defineSystem({
   model: (values) => ({
     interval: values['retry-period'],
     use: 'fixed',
-    // Standby replicas poll the lease at intervals of 1 to 2.2 retry periods, which is 1.6 on average.
-    with: { timeout: values['lease-duration'], check: 1.6 * values['retry-period'] },
+    with: {
+      // The record of a lease holds whole seconds.
+      timeout: Math.max(1000, Math.floor(values['lease-duration'] / 1000) * 1000),
+      // A standby polls every 1 to 2.2 retry periods. It sees the last renewal at one poll, counts the lease
+      // duration from there, and sees the expiry at another.
+      randomDelay: tabulateDelay((luck) => {
+        const waitForPoll = () =>
+          waitForRandomTimer(values['retry-period'], 2.2 * values['retry-period'], luck());
+        return waitForPoll() + waitForPoll();
+      }),
+    },
     // The renew deadline starts with the next renewal attempt, one retry period after the last renewal.
     holder: {
       interval: values['retry-period'],
@@ -115,7 +125,7 @@ const leaderElection = defineSystem({
     },
   ],
   programs: ['kube-scheduler', 'kube-controller-manager', 'cluster-autoscaler', 'controller-runtime'],
-  note: 'A false positive is a healthy leader that loses its lease, which depends on renew-deadline. The leader then usually exits, and its pod restarts. A renewal request times out after half of renew-deadline, so one hung request uses up half of the deadline.',
+  note: 'A false positive is a healthy leader that loses its lease, which depends on renew-deadline. The leader then usually exits, and its pod restarts. In Kubernetes’ own components and controller-runtime, one hung request uses up half of renew-deadline. In other programs, it can use up all of it.',
   file: { name: 'deployment.yaml', format: 'flags' },
   log: logLines({
     suspicion: 'failed to renew lease',
@@ -137,10 +147,10 @@ const leaderElection = defineSystem({
 const nodes = defineSystem({
   title: 'Kubernetes nodes',
   earlier: 'kubernetes:node-1.31',
-  version: `${VERSION} and the reference of kube-controller-manager`,
+  version: VERSION,
   source:
-    'nodelifecycle/config/v1alpha1/defaults.go; kubelet/apis/config/v1beta1/defaults.go@030891d; node-monitor-grace-period in the reference',
-  verified: 'partly',
+    'nodelifecycle/node_lifecycle_controller.go, config/v1alpha1/defaults.go; kubelet/kubelet.go; component-helpers lease/controller.go',
+  verified: 'source',
   protocol: 'lease',
   transport: 'stream',
   crash: { who: 'a node', next: 'it is marked NotReady' },
@@ -160,14 +170,13 @@ const nodes = defineSystem({
       unless: ['40'],
     }),
   ],
-  // A kubelet renews its 40 s lease every 10 s.
-  model: (values) => ({
-    interval: 10_000,
+  model: ({ 'node-monitor-grace-period': grace, 'node-monitor-period': period }) => ({
+    // A kubelet renews its 40 s lease every 10 to 10.4 s.
+    interval: 10_200,
+    jitter: 200 / 10_200,
     use: 'fixed',
-    with: {
-      timeout: values['node-monitor-grace-period'],
-      check: values['node-monitor-period'],
-    },
+    // The grace period starts at the check that finds a renewal, so it lasts a whole number of checks.
+    with: { timeout: Math.ceil(grace / period) * period, check: period },
   }),
   warning: (values) =>
     values['node-monitor-grace-period'] < 45_000
@@ -209,7 +218,7 @@ export default {
       leaderElection,
       {
         title: 'cert-manager leader election',
-        version: 'cert-manager/cert-manager@2d0d7f7',
+        version: 'cert-manager v1.21.4',
         source: 'internal/apis/config/shared/v1alpha1/defaults.go l.30–32',
         programs: ['cert-manager'],
       },
@@ -219,7 +228,7 @@ export default {
       leaderElection,
       {
         title: 'CSI sidecars, leader election',
-        version: 'kubernetes-csi/csi-lib-utils@4dbcbf1',
+        version: 'csi-lib-utils v0.25.0',
         source: 'standardflags/flags.go l.55–57',
         programs: [
           'csi-attacher',
@@ -235,8 +244,8 @@ export default {
       leaderElection,
       {
         title: 'Flux controllers, leader election',
-        version: 'fluxcd/pkg@0e9caec',
-        source: 'runtime/leaderelection/leaderelection.go l.78–84',
+        version: 'fluxcd/pkg/runtime v0.124.0',
+        source: 'leaderelection/leaderelection.go l.88–92',
         programs: ['fluxcd/'],
       },
       { 'lease-duration': '35s', 'renew-deadline': '30s', 'retry-period': '5s' },
@@ -245,7 +254,7 @@ export default {
       leaderElection,
       {
         title: 'Knative, leader election',
-        version: 'knative/pkg@083cc41',
+        version: 'knative/pkg@a8ce7f3',
         source: 'leaderelection/config.go, defaultConfig',
         programs: ['knative.dev/', 'knative-releases/'],
       },
@@ -255,7 +264,7 @@ export default {
       leaderElection,
       {
         title: 'OpenShift operators, leader election',
-        version: 'openshift/library-go@da7c185',
+        version: 'openshift/library-go@c51f6eb',
         source: 'pkg/config/leaderelection/leaderelection.go, LeaderElectionDefaulting',
         programs: ['openshift/', 'openshift4/', 'openshift-release-dev/'],
       },
@@ -264,13 +273,17 @@ export default {
     node: nodes,
     'node-1.31': deriveSystemWithDefaults(
       nodes,
-      { title: 'Kubernetes nodes up to 1.31', version: 'kubernetes CHANGELOG-1.32', source: 'PR 126287' },
+      {
+        title: 'Kubernetes nodes up to 1.31',
+        version: 'Kubernetes v1.31.0',
+        source: 'nodelifecycle/node_lifecycle_controller.go, config/v1alpha1/defaults.go',
+      },
       { 'node-monitor-grace-period': '40s' },
     ),
     liveness: defineSystem({
       title: 'Kubernetes liveness probe',
-      version: 'kubernetes@023f88a',
-      source: 'pkg/apis/core/v1/defaults.go SetDefaults_Probe',
+      version: VERSION,
+      source: 'pkg/apis/core/v1/defaults.go SetDefaults_Probe; pkg/kubelet/prober/worker.go',
       verified: 'source',
       protocol: 'probe',
       transport: 'oneshot',
@@ -306,6 +319,7 @@ export default {
       // A probe starts only after the previous probe has ended.
       model: ({ periodSeconds: period, timeoutSeconds: limit, failureThreshold: failures }) => ({
         interval: period,
+        roundTrip: true,
         use: 'fixed',
         with: { timeout: period + (failures - 1) * Math.max(period, limit) + limit, answerTimeout: limit },
       }),
@@ -326,9 +340,9 @@ export default {
     }),
     'client-http2': defineSystem({
       title: 'Kubernetes client-go HTTP/2 health check',
-      version: 'apimachinery net/http',
-      source: 'readIdleTimeoutSeconds, ping timeout',
-      verified: 'partly',
+      version: 'apimachinery v0.38.0, golang.org/x/net v0.65.0',
+      source: 'pkg/util/net/http.go; http2/transport.go healthCheck',
+      verified: 'source',
       protocol: 'probe',
       transport: 'stream',
       crash: { who: 'an API server', next: 'the connection to it is closed' },
@@ -339,14 +353,8 @@ export default {
           'Time to wait for a ping response before closing the connection.',
         ),
       },
-      model: (values) => ({
-        interval: values.HTTP2_READ_IDLE_TIMEOUT_SECONDS,
-        use: 'fixed',
-        with: {
-          timeout: values.HTTP2_READ_IDLE_TIMEOUT_SECONDS + values.HTTP2_PING_TIMEOUT_SECONDS,
-          answerTimeout: values.HTTP2_PING_TIMEOUT_SECONDS,
-        },
-      }),
+      model: healthCheckModel,
+      conditions: describeIdleConditions(healthCheckModel),
       limits: 'none',
     }),
   },

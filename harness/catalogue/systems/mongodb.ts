@@ -1,13 +1,32 @@
 import { logLines } from './logs/lines.ts';
+import { describeWriteConditions } from './model/busy-peer.ts';
 import { recoveryByElection } from './model/crash-effect.ts';
-import { defineSystem, millisecondsSetting } from './model/define.ts';
+import {
+  defineSystem,
+  millisecondsSetting,
+  type SettingValues,
+  type SystemDetectorModel,
+} from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 import { realMongodbSystem } from './run/mongodb.ts';
 
+/** Each reply to a heartbeat and each batch of the oplog restarts the election timer, with up to 15% added. */
+function model(values: SettingValues): SystemDetectorModel {
+  const timeout = values['settings.electionTimeoutMillis']!;
+  return {
+    // A secondary pings every 2 s. Without writes, it also gets an empty batch after half of the timeout.
+    interval: Math.min(2000, timeout / 2),
+    roundTrip: true,
+    use: 'fixed',
+    with: { timeout, check: 0.15 * timeout },
+  };
+}
+
 export default defineSystem({
   title: 'MongoDB replica sets',
-  version: 'repl_set_config.cpp, several versions',
-  source: 'heartbeatTimeoutSecs, electionTimeoutMillis, electionTimeoutOffsetLimitFraction',
+  version: 'mongodb/mongo@cb38f4c',
+  source:
+    'src/mongo/db/repl/replication_coordinator_impl_heartbeat.cpp, topology_coordinator.cpp; from other commits, data_replicator_external_state_impl.cpp and excerpts of repl_set_config.cpp and oplog_fetcher.cpp',
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
@@ -25,7 +44,7 @@ export default defineSystem({
   unmodelled: [
     unmodelledKey('heartbeatIntervalMillis', 'It sets the time between heartbeats', { unless: ['2000'] }),
     unmodelledKey(
-      'electionTimeoutOffsetLimitFraction',
+      ['electionTimeoutOffsetLimitFraction', 'replElectionTimeoutOffsetLimitFraction'],
       'It sets the random delay that is added to the election timeout',
       { unless: ['0.15'] },
     ),
@@ -33,14 +52,10 @@ export default defineSystem({
       when: ['0'],
     }),
   ],
-  // Each secondary adds a random delay of up to 15% to the election timeout.
-  model: ({ 'settings.electionTimeoutMillis': timeout }) => ({
-    interval: 2000,
-    use: 'fixed',
-    with: { timeout, check: 0.15 * timeout },
-  }),
+  model,
+  conditions: describeWriteConditions(model),
   limits: 'none',
-  note: 'Change the setting with rs.reconfig().',
+  note: 'Change the setting with rs.reconfig(). A secondary that replicates from another secondary waits longer, because batches restart its timer as long as that one knows a primary.',
   log: logLines({
     suspicion: 'Member is now in state DOWN',
     suspect: [/"Member is now in state DOWN".*"hostAndPort":"(?<peer>[^"]+)"/],

@@ -1,26 +1,54 @@
-import { defineSystem, durationSetting, type System } from './model/define.ts';
+import { defineSystem, durationSetting, type System, type SystemDetectorModel } from './model/define.ts';
+import { tabulateDelay } from './model/random-timing.ts';
+
+// The defaults of ringpop, which Temporal does not change.
+const PROTOCOL_PERIOD_MS = 200;
+const PING_TIMEOUT_MS = 1500;
+const SUSPECT_PERIOD_MS = 5000;
+
+/** A judgement call: in a large cluster, the worst case leaves out the slowest of 10,000 crashes. */
+const WORST_QUANTILE = 0.9999;
+
+/**
+ * Each host pings the others in shuffled rounds, so on average some host pings a given one once per period. The
+ * wait for that ping is nearly exponential, but ends within two rounds.
+ */
+function modelRingpop(nodes: number): SystemDetectorModel {
+  const others = Math.max(1, nodes - 1);
+  // A third host repeats a failed ping, with the same timeout.
+  const probeTime = others > 1 ? 2 * PING_TIMEOUT_MS : PING_TIMEOUT_MS;
+  const randomDelay = tabulateDelay((luck) => {
+    const periods = Math.min(2 * others - 1, -Math.log(1 - WORST_QUANTILE * luck()));
+    return Math.max(0, periods - 1) * PROTOCOL_PERIOD_MS;
+  });
+  return {
+    interval: PROTOCOL_PERIOD_MS,
+    roundTrip: true,
+    use: 'fixed',
+    with: { timeout: PROTOCOL_PERIOD_MS + probeTime + SUSPECT_PERIOD_MS, randomDelay },
+  };
+}
 
 export default {
   ...defineSystem({
     title: 'Temporal services',
-    version: 'temporalio/ringpop-go@303a5fe',
-    source: 'swim/node.go defaultOptions, swim/ping_request_handler.go',
-    verified: 'partly',
+    version: 'temporalio/ringpop-go v0.1.3, Temporal server v1.33.0',
+    source: 'swim/node.go, gossip.go, ping_request_handler.go; common/membership/ringpop/factory.go',
+    verified: 'source',
     protocol: 'gossip',
     transport: 'stream',
-    crash: { who: 'a host', next: 'its peers declare it faulty' },
+    crash: { who: 'a host', next: 'a peer declares it faulty' },
     settings: {},
-    // The timeout of 8 s is the sum of 1.5 s for a direct ping, 1.5 s for indirect pings through three other
-    // hosts, and 5 s in which the host can refute the suspicion.
-    model: () => ({ interval: 200, use: 'fixed', with: { timeout: 8000, check: 200 } }),
+    defaultNodes: 4,
+    model: (_, { nodes }) => modelRingpop(nodes),
     limits: 'none',
-    note: 'The model covers Temporal server hosts, with the defaults of the ringpop library. For activity heartbeats, see temporal:activities.',
+    note: 'The model covers Temporal server hosts, until the first of them declares the failure. Gossip then tells the others. For activity heartbeats, see temporal:activities.',
   }),
   variants: {
     activities: defineSystem({
       title: 'Temporal activities',
-      version: 'temporalio/sdk-go@83fc2bc',
-      source: 'internal/internal_task_handlers.go l.45, 2589–2612',
+      version: 'Temporal Go SDK v1.53.0, server v1.33.0',
+      source: 'internal/internal_task_handlers.go; service/history/workflow/timer_sequence.go',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -45,7 +73,7 @@ export default {
       }),
       limits: 'none',
       falsePositive: 'an activity runs twice: a second attempt starts while the first is still running',
-      note: 'The SDK throttles heartbeats to one per 0.8 × HeartbeatTimeout, so a heartbeat can be late by only 20% of the timeout. A shorter MaxHeartbeatThrottleInterval widens this margin. Without HeartbeatTimeout, a dead worker is detected only after StartToCloseTimeout.',
+      note: 'The model assumes that the activity heartbeats often. The SDK throttles that to one per 0.8 × HeartbeatTimeout, so a heartbeat can be late by only 20% of the timeout. A shorter MaxHeartbeatThrottleInterval widens this margin. Without HeartbeatTimeout, a dead worker is detected only after StartToCloseTimeout.',
     }),
   },
 } satisfies System;

@@ -1,16 +1,55 @@
+import { describeWriteConditions } from './model/busy-peer.ts';
 import { recoveryByElection } from './model/crash-effect.ts';
-import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
+import {
+  defineSystem,
+  durationSetting,
+  numberSetting,
+  type SettingValues,
+  type System,
+  type SystemDetectorModel,
+} from './model/define.ts';
+import { modelEtcdServer, modelRaftTicks } from './model/raft-ticks.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
+const VERSION = 'tikv/tikv@8e96471';
 const PD_VERSION = 'tikv/pd@a186e0c';
 
 const heartbeats = durationSetting('10s', 'Interval between a store’s heartbeats to PD.');
 
+/** The defaults of `inspect-network-interval`, and of `grpc-keepalive-time` plus `grpc-keepalive-timeout`. */
+const HEALTH_CHECK_INTERVAL_MS = 100;
+const KEEPALIVE_SILENCE_MS = 10_000 + 3000;
+
+const readTicks = (values: SettingValues) => ({
+  tick: values['raftstore.raft-base-tick-interval']!,
+  heartbeatTicks: values['raftstore.raft-heartbeat-ticks']!,
+  electionTicks: values['raftstore.raft-election-timeout-ticks']!,
+});
+
+const awakeModel = (values: SettingValues) => modelRaftTicks(readTicks(values));
+
+/**
+ * A hibernating follower wakes when the connection to its leader's store closes. One tick later, its count
+ * resumes one heartbeat interval short of the election timeout.
+ */
+function hibernatingModel(values: SettingValues): SystemDetectorModel {
+  const { tick, heartbeatTicks, electionTicks } = readTicks(values);
+  return {
+    interval: HEALTH_CHECK_INTERVAL_MS,
+    roundTrip: true,
+    use: 'fixed',
+    with: { timeout: KEEPALIVE_SILENCE_MS + (1 + heartbeatTicks) * tick, check: (electionTicks - 1) * tick },
+  };
+}
+
+const pdModel = (values: SettingValues) =>
+  modelEtcdServer(values['tick-interval']!, values['election-interval']!);
+
 export default {
   ...defineSystem({
     title: 'TiKV (Raft)',
-    version: 'tikv/tikv@8e96471',
-    source: 'raftstore/src/store/config.rs l.539–541, 602, 799–883',
+    version: `${VERSION}, tikv/raft-rs@aafb07c`,
+    source: 'raftstore/src/store/config.rs, fsm/peer.rs; src/server/raft_client.rs; raft.rs tick_election',
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
@@ -38,15 +77,13 @@ export default {
         { unless: ['0'] },
       ),
     ],
-    // Each peer waits for a random time between one and two election timeouts.
-    model(values) {
-      const tick = values['raftstore.raft-base-tick-interval'];
-      const timeout = values['raftstore.raft-election-timeout-ticks'] * tick;
-      return {
-        interval: values['raftstore.raft-heartbeat-ticks'] * tick,
-        use: 'fixed',
-        with: { timeout, check: timeout },
-      };
+    model: awakeModel,
+    conditions: {
+      assumed: 'the Region is awake, but has no writes',
+      others: [
+        ...describeWriteConditions(awakeModel).others,
+        { when: 'the Region hibernates', model: hibernatingModel },
+      ],
     },
     problem(values) {
       const ticks = values['raftstore.raft-election-timeout-ticks'];
@@ -57,13 +94,13 @@ export default {
         ? 'raft-store-max-leader-lease must be at least one tick shorter than the election timeout'
         : undefined;
     },
-    note: 'The effective timeout is randomized between one and two election timeouts. Use the same values on all stores. If they differ, a new leader can be elected while the old leader’s lease is still valid, which causes stale reads.',
+    note: 'Idle Regions hibernate by default. A follower then waits until it gets a request, or until the connection to the leader closes, which takes up to 13 s. Use the same values on all stores. If they differ, a new leader can be elected while the old leader’s lease is still valid, which causes stale reads.',
   }),
   variants: {
     'store-disconnected': defineSystem({
       title: 'TiKV stores, disconnected from PD',
-      version: PD_VERSION,
-      source: 'pkg/core/store.go l.662–673',
+      version: `${PD_VERSION}, ${VERSION}`,
+      source: 'pkg/core/store.go IsDisconnected; raftstore/src/store/fsm/store.rs',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -79,8 +116,8 @@ export default {
     }),
     'store-down': defineSystem({
       title: 'TiKV stores, down for PD',
-      version: PD_VERSION,
-      source: 'schedule/config/config.go l.83',
+      version: `${PD_VERSION}, ${VERSION}`,
+      source: 'pkg/schedule/config/config.go, checker/rule_checker.go; raftstore/src/store/fsm/store.rs',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -102,8 +139,8 @@ export default {
     }),
     pd: defineSystem({
       title: 'TiDB PD servers',
-      version: PD_VERSION,
-      source: 'server/config/config.go l.178–200, 697; etcd server/embed/config.go l.987',
+      version: `${PD_VERSION}, etcd v3.5.15`,
+      source: 'server/config/config.go; raft/raft.go tickElection',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -123,18 +160,15 @@ export default {
           unless: ['3', '5'],
         }),
       ],
-      // Each server waits for a random time between one and two election timeouts.
-      model: (values) => {
-        const timeout = values['election-interval'];
-        return { interval: values['tick-interval'], use: 'fixed', with: { timeout, check: timeout } };
-      },
+      model: pdModel,
+      conditions: describeWriteConditions(pdModel),
       problem(values) {
         if (values['election-interval'] > 50_000) return 'election-interval must be at most 50s';
         return values['election-interval'] < 5 * values['tick-interval']
           ? 'election-interval must be at least 5 × tick-interval'
           : undefined;
       },
-      note: 'The effective timeout is randomized between one and two election intervals.',
+      note: 'The model covers the election of PD’s embedded etcd. A new PD leader also waits for the old leader’s lease of 5 s.',
     }),
   },
 } satisfies System;

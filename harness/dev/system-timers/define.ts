@@ -14,6 +14,8 @@ export interface SystemTimers {
   readonly otherNodes?: number;
   /** The time until an adaptive detector has settled (default: twice the worst detection time). */
   readonly warmup?: Ms;
+  /** Set if the best or the worst case needs a coincidence that random runs miss, so that it must be searched for. */
+  readonly hasRareExtremes?: true;
   /** Starts the timers. The values of durations are in milliseconds. */
   start(world: World, values: SettingValues, nodes: number): void;
 }

@@ -3,6 +3,7 @@ import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { ModelFigures } from '../../catalogue/systems/model/figures.ts';
+import { climb } from './climb.ts';
 import { runTimers, type World } from './world.ts';
 
 /** With this many crashes, the standard error of a mean is under 2% for a detection time of 0.5 to 1.5 times it. */
@@ -16,11 +17,17 @@ const BISECTION_STEPS = 10;
 /**
  * @param horizon a time within which every crash should be detected; a later detection counts as infinite
  */
-export function measureTimers(start: (world: World) => void, warmup: Ms, horizon: Ms): ModelFigures {
+export function measureTimers(
+  start: (world: World) => void,
+  warmup: Ms,
+  horizon: Ms,
+  hasRareExtremes = false,
+): ModelFigures {
   const runs = Array.from({ length: ORDINARY_RUNS + EXTREME_RUNS }, (_, index) => {
     const suspectAfter = createRun(start, warmup, horizon, index);
     return { suspectAfter, detection: suspectAfter(Number.POSITIVE_INFINITY) };
   });
+  if (hasRareExtremes) runs.push(...[1, -1].map((sign) => searchRun(start, warmup, horizon, sign)));
   const ordinary = runs.slice(0, ORDINARY_RUNS).map(({ detection }) => detection);
   const sorted = runs.toSorted((a, b) => a.detection - b.detection);
   // A lease holder may give up after a shorter pause than any observer, so ordinary timings are tried too.
@@ -57,4 +64,16 @@ function createRun(start: (world: World) => void, warmup: Ms, horizon: Ms, index
     const suspectedAt = runTimers(start, { from, until: from + pause }, from + 1.5 * horizon, random);
     return suspectedAt === undefined ? Number.POSITIVE_INFINITY : suspectedAt - from;
   };
+}
+
+/** Returns a run with a late detection if `sign` is 1, and with an early one if it is -1. */
+function searchRun(start: (world: World) => void, warmup: Ms, horizon: Ms, sign: number) {
+  const run = (random: () => number, pause: Ms): Ms => {
+    const from = warmup + (random() * horizon) / 2;
+    const suspectedAt = runTimers(start, { from, until: from + pause }, from + 1.5 * horizon, random);
+    return (suspectedAt ?? Number.POSITIVE_INFINITY) - from;
+  };
+  const replayBest = climb((random) => sign * run(random, Number.POSITIVE_INFINITY));
+  const suspectAfter = (pause: Ms): Ms => run(replayBest(), pause);
+  return { suspectAfter, detection: suspectAfter(Number.POSITIVE_INFINITY) };
 }

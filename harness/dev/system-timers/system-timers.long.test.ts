@@ -25,6 +25,7 @@ function listMismatches(timers: SystemTimers, system, values) {
     (world) => timers.start(world, values, system.defaultNodes ?? 3),
     timers.warmup ?? 2 * predicted.worstDetection,
     2 * predicted.worstDetection,
+    timers.hasRareExtremes,
   );
   // A tolerated pause near zero has no meaningful ratio.
   const margin = (figure) => Math.max(0.1 * measured[figure], 0.01 * predicted.meanDetection);
@@ -66,11 +67,11 @@ describe.each(cases)('$name', ({ timers, system, defaults }) => {
 });
 
 test('a model whose check has its own timer does not pass for NATS', () => {
-  const { timers, system, defaults } = cases.find(({ name }) => name === 'nats');
+  const { timers, system, defaults } = cases.find(({ name }) => name === 'nats:route');
   const independent = {
-    interval: 120_000,
+    interval: 30_000,
     use: 'missed',
-    with: { mode: 'slot', misses: 2, period: 120_000 },
+    with: { mode: 'slot', misses: 2, period: 30_000 },
   };
   expect(listMismatches(timers, { ...system, model: () => independent }, defaults)).toHaveLength(2);
 });

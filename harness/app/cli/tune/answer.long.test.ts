@@ -131,7 +131,7 @@ test('advises no patience that the system would ignore', async () => {
 
 test.each([
   'redis:repl-timeout=5s',
-  'mongodb:settings.electionTimeoutMillis=500ms',
+  'cockroachdb:raft:COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS=2',
   'bullmq:bull:lockRenewTime=30s',
 ])('refuses a timeout that is over before the next heartbeat (%s)', async (system) => {
   const { exitCode, stdout, stderr } = await flatline(['tune', '--system', system], {

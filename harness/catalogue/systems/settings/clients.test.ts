@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
 import type { SettingValues } from '../model/define.ts';
+import { predictFigures } from '../model/figures.ts';
 import { applyLibraryDefaults } from './libraries.ts';
 import { readSystemSettings } from './read.ts';
 
@@ -68,10 +69,18 @@ test.each<[text: string, interval: number, pings: number]>([
   ['ping_interval: 10\ncluster {\n  name: c\n}\n', 10_000, 2],
   ['ping_interval: "2m"\ncluster {\n  name: c\n}\n', 30_000, 2],
   ['ping_interval: "10s"\nping_max: 3\ncluster {\n  ping_interval: "20s"\n  ping_max: 5\n}\n', 20_000, 5],
+  ['ping_max: 3\ngateway {\n  ping_max: 5\n}\nleafnodes {\n  ping_max: 7\n}\n', 30_000, 3],
   ['ping_interval: "10s"\nwebsocket {\n  ping_interval: "5s"\n}\n', 10_000, 2],
 ])('NATS routes fall back on the global values: %j', (text, interval, pings) => {
   const { values } = read('nats:route', text);
   expect(systems['nats:route']!.model(values)).toMatchObject({ interval, with: { misses: pings } });
+});
+
+test('a NATS client, unlike its server, never postpones its pings', () => {
+  const client = applyLibraryDefaults(systems['nats']!, 'connect({ maxPingOut: 2 })');
+  expect(predictFigures(client).worstDetection).toBe(360_000);
+  expect(client.conditions).toBeUndefined();
+  expect(predictFigures(systems['nats']!).worstDetection).toBe(480_000);
 });
 
 test.each(['0', 'None'])('Celery has no heartbeats with broker_heartbeat = %s', (value) => {

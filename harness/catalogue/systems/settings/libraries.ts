@@ -56,7 +56,11 @@ export function applyLibraryDefaults(system: System, text: string, given: Settin
   if (!client) return system;
   const { lacks = [], settings: replaced, problem, ...facts } = client;
   // `earlier` describes old versions of the system's official client, so it does not apply to this library.
-  const { earlier: _, ...adapted } = deriveSystemWithDefaults(
+  const {
+    earlier: _,
+    conditions,
+    ...adapted
+  } = deriveSystemWithDefaults(
     { ...system, settings: { ...system.settings, ...replaced } },
     { title: system.title, ...facts },
     defaults,
@@ -66,6 +70,7 @@ export function applyLibraryDefaults(system: System, text: string, given: Settin
   );
   return {
     ...adapted,
+    ...(conditions && !client.model && { conditions }),
     settings: Object.fromEntries(settings),
     problem: (values) => system.problem?.(values) ?? problem?.(values),
   };

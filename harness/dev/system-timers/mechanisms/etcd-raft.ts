@@ -1,26 +1,78 @@
-/** A follower of etcd's Raft library counts ticks, and campaigns after a random number of them (raft.go). */
+/**
+ * A follower of etcd's Raft library counts ticks, and campaigns after a random number of them (raft.go,
+ * tickElection). TiKV's raft-rs and CockroachDB's fork count in the same way.
+ */
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
 import type { SystemTimers } from '../define.ts';
 import type { World } from '../world.ts';
 
-function startTicks({ observer, peer, between, suspect }: World, tick: number, electionTicks: number): void {
-  const limit = electionTicks + Math.floor(between(0, electionTicks));
+interface RaftTicks {
+  readonly tick: Ms;
+  readonly heartbeat: number;
+  readonly election: number;
+  /** The number of different election timeouts. */
+  readonly spread: number;
+}
+
+function startFollower(
+  { observer, peer, between, suspect }: World,
+  ticks: RaftTicks,
+  messageEvery: Ms,
+): void {
+  const limit = ticks.election + Math.floor(between(0, ticks.spread));
   let elapsed = 0;
-  peer.every(tick, () => {
+  peer.every(messageEvery, () => {
     elapsed = 0;
   });
-  observer.every(tick, () => {
+  observer.every(ticks.tick, () => {
     elapsed++;
     if (elapsed >= limit) suspect();
   });
 }
 
+/** Returns the timers with an idle leader, and with one whose log entries also reset the count. */
+function listTimers(
+  model: string,
+  otherValues: SettingValues,
+  readTicks: (values: SettingValues) => RaftTicks,
+): SystemTimers[] {
+  const startWith = (messagesPerHeartbeat: number) => (world: World, values: SettingValues) => {
+    const ticks = readTicks(values);
+    startFollower(world, ticks, (ticks.heartbeat * ticks.tick) / messagesPerHeartbeat);
+  };
+  return [
+    { models: [model], otherValues, hasRareExtremes: true, start: startWith(1) },
+    { models: [model], when: 'writes are continuous', otherValues, start: startWith(15) },
+  ];
+}
+
+function toEtcdTicks(heartbeatInterval: Ms, electionTimeout: Ms): RaftTicks {
+  const election = Math.floor(electionTimeout / heartbeatInterval);
+  return { tick: heartbeatInterval, heartbeat: 1, election, spread: election };
+}
+
 export default [
-  {
-    models: ['etcd'],
-    otherValues: { 'heartbeat-interval': 1000, 'election-timeout': 5000 },
-    start(world, values) {
-      const tick = values['heartbeat-interval']!;
-      startTicks(world, tick, Math.floor(values['election-timeout']! / tick));
-    },
-  },
+  ...listTimers('etcd', { 'heartbeat-interval': 1000, 'election-timeout': 5000 }, (values) =>
+    toEtcdTicks(values['heartbeat-interval']!, values['election-timeout']!),
+  ),
+  ...listTimers('tikv:pd', { 'tick-interval': 700, 'election-interval': 4000 }, (values) =>
+    toEtcdTicks(values['tick-interval']!, values['election-interval']!),
+  ),
+  ...listTimers(
+    'tikv',
+    { 'raftstore.raft-election-timeout-ticks': 12, 'raftstore.raft-heartbeat-ticks': 5 },
+    (values) => ({
+      tick: values['raftstore.raft-base-tick-interval']!,
+      heartbeat: values['raftstore.raft-heartbeat-ticks']!,
+      election: values['raftstore.raft-election-timeout-ticks']!,
+      spread: values['raftstore.raft-election-timeout-ticks']!,
+    }),
+  ),
+  ...listTimers('cockroachdb:raft', { COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: 10 }, (values) => ({
+    tick: values['COCKROACH_RAFT_TICK_INTERVAL']!,
+    heartbeat: values['COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS']!,
+    election: values['COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS']!,
+    spread: values['COCKROACH_RAFT_ELECTION_TIMEOUT_JITTER_TICKS']!,
+  })),
 ] satisfies SystemTimers[];

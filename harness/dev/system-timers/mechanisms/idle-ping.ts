@@ -1,0 +1,48 @@
+/**
+ * The observer pings once it has read nothing for a while, and then waits for a limited time. So do gRPC-Go
+ * (http2_server.go, keepalive), Go's HTTP/2 client (transport.go, healthCheck) and CockroachDB (rpc/peer.go).
+ */
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
+import type { SystemTimers } from '../define.ts';
+import type { World } from '../world.ts';
+
+/** Returns the function that handles anything read from the connection. */
+function startPings({ observer, peer, between, suspect }: World, idleTime: Ms, timeout: Ms): () => void {
+  const read = (): void => {
+    timer.cancel();
+    timer = observer.after(idleTime, ping);
+  };
+  const ping = (): void => {
+    timer = observer.after(timeout, suspect);
+    peer.receive(read);
+  };
+  let timer = observer.after(between(0, idleTime), ping);
+  return read;
+}
+
+function listTimers(model: string, idleTime: string, timeout: string): SystemTimers[] {
+  const otherValues = { [idleTime]: 10_000, [timeout]: 25_000 };
+  const start = (world: World, values: SettingValues) =>
+    startPings(world, values[idleTime]!, values[timeout]!);
+  return [
+    { models: [model], otherValues, start },
+    {
+      models: [model],
+      when: 'data arrives continuously',
+      otherValues,
+      start: (world, values) => void world.peer.every(values[idleTime]! / 20, start(world, values)),
+    },
+  ];
+}
+
+export default [
+  ...listTimers('grpc', 'Time', 'Timeout'),
+  ...listTimers('etcd:grpc', 'grpc-keepalive-interval', 'grpc-keepalive-timeout'),
+  ...listTimers('kubernetes:client-http2', 'HTTP2_READ_IDLE_TIMEOUT_SECONDS', 'HTTP2_PING_TIMEOUT_SECONDS'),
+  {
+    models: ['cockroachdb:rpc'],
+    otherValues: { COCKROACH_RPC_HEARTBEAT_TIMEOUT: 2000 },
+    start: (world, values) => startPings(world, 1000, values['COCKROACH_RPC_HEARTBEAT_TIMEOUT']!),
+  },
+] satisfies SystemTimers[];

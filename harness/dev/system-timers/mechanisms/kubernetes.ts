@@ -1,0 +1,87 @@
+/** Kubernetes' leader election, node controller and liveness probes. */
+import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
+import type { SystemTimers } from '../define.ts';
+import type { World } from '../world.ts';
+
+/** A standby counts the lease from the poll at which it saw the record change (client-go, leaderelection.go). */
+function startLeaderElection({ observer, peer, now, between, suspect }: World, values: SettingValues): void {
+  const retry = values['retry-period']!;
+  const lease = 1000 * Math.floor(values['lease-duration']! / 1000);
+  let record = 0;
+  let seen = { record, at: 0 };
+  peer.every(retry, () => record++);
+  observer.every(
+    () => retry + between(0, 1.2 * retry),
+    () => {
+      if (record !== seen.record) seen = { record, at: now() };
+      if (now() >= seen.at + lease) suspect();
+    },
+  );
+}
+
+/** The controller dates a renewal by the pass that finds it (node_lifecycle_controller.go, tryUpdateNodeHealth). */
+function startNodeController({ observer, peer, now, between, suspect }: World, values: SettingValues): void {
+  let renewals = 0;
+  let seen = { renewals, at: 0 };
+  peer.every(
+    () => 10_000 * between(1, 1.04),
+    () => renewals++,
+  );
+  // The period starts when a pass ends, and a pass takes a moment.
+  observer.every(values['node-monitor-period']! + 1, () => {
+    if (renewals !== seen.renewals) seen = { renewals, at: now() };
+    if (now() > seen.at + values['node-monitor-grace-period']!) suspect();
+  });
+}
+
+/** A probe blocks the worker, whose ticker keeps one tick for later (kubelet, prober/worker.go). */
+function startLivenessProbes({ observer, peer, suspect }: World, values: SettingValues): void {
+  let failures = 0;
+  let isProbing = false;
+  let hasTick = false;
+  const probe = (): void => {
+    isProbing = true;
+    hasTick = false;
+    let hasEnded = false;
+    const end = (succeeded: boolean): void => {
+      if (hasEnded) return;
+      hasEnded = true;
+      isProbing = false;
+      failures = succeeded ? 0 : failures + 1;
+      if (failures >= values['failureThreshold']!) suspect();
+      else if (hasTick) probe();
+    };
+    observer.after(values['timeoutSeconds']!, () => end(false));
+    peer.receive(() => end(true));
+  };
+  observer.every(values['periodSeconds']!, () => {
+    hasTick = true;
+    if (!isProbing) probe();
+  });
+}
+
+export default [
+  {
+    models: [
+      'kubernetes',
+      'kubernetes:cert-manager',
+      'kubernetes:csi-sidecar',
+      'kubernetes:flux',
+      'kubernetes:knative',
+      'kubernetes:openshift',
+    ],
+    otherValues: { 'lease-duration': 30_000, 'renew-deadline': 20_000, 'retry-period': 4000 },
+    hasRareExtremes: true,
+    start: startLeaderElection,
+  },
+  {
+    models: ['kubernetes:node', 'kubernetes:node-1.31'],
+    otherValues: { 'node-monitor-grace-period': 45_000, 'node-monitor-period': 20_000 },
+    start: startNodeController,
+  },
+  {
+    models: ['kubernetes:liveness'],
+    otherValues: { periodSeconds: 2000, timeoutSeconds: 5000, failureThreshold: 4 },
+    start: startLivenessProbes,
+  },
+] satisfies SystemTimers[];

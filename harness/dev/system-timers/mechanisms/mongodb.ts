@@ -1,0 +1,39 @@
+/**
+ * A MongoDB secondary restarts its election timer, with a random offset, at each reply to a heartbeat and at each
+ * batch of the oplog (replication_coordinator_impl_heartbeat.cpp, oplog_fetcher.cpp).
+ */
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { SystemTimers } from '../define.ts';
+import type { World } from '../world.ts';
+
+const TIMEOUT = 'settings.electionTimeoutMillis';
+
+function startSecondary({ observer, peer, between, suspect }: World, timeout: Ms, batchEvery: Ms): void {
+  let election = observer.after(timeout, suspect);
+  const postponeElection = (): void => {
+    election.cancel();
+    election = observer.after(timeout + between(0, 0.15 * timeout), suspect);
+  };
+  const sendHeartbeat = (): void =>
+    peer.receive(() => {
+      postponeElection();
+      observer.after(2000, sendHeartbeat);
+    });
+  observer.after(between(0, 2000), sendHeartbeat);
+  peer.every(batchEvery, postponeElection);
+}
+
+export default [
+  {
+    models: ['mongodb'],
+    otherValues: { [TIMEOUT]: 3000 },
+    // Without writes, the primary returns an empty batch after half of the timeout.
+    start: (world, values) => startSecondary(world, values[TIMEOUT]!, Math.min(values[TIMEOUT]! / 2, 30_000)),
+  },
+  {
+    models: ['mongodb'],
+    when: 'writes are continuous',
+    otherValues: { [TIMEOUT]: 3000 },
+    start: (world, values) => startSecondary(world, values[TIMEOUT]!, 100),
+  },
+] satisfies SystemTimers[];

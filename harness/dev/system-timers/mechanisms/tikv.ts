@@ -1,0 +1,73 @@
+/** TiKV's hibernating followers (raftstore, fsm/peer.rs), and its stores as PD sees them (pkg/core/store.go). */
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
+import type { SystemTimers } from '../define.ts';
+import type { World } from '../world.ts';
+
+/**
+ * The follower's ticks stand still until gRPC's keepalive closes the connection to the leader's store. Health
+ * checks travel on that connection every 100 ms, and each reply restarts the keepalive.
+ */
+function startHibernation({ observer, peer, between, suspect }: World, values: SettingValues): void {
+  const tick = values['raftstore.raft-base-tick-interval']!;
+  const electionTicks = values['raftstore.raft-election-timeout-ticks']!;
+  const limit = electionTicks + Math.floor(between(0, electionTicks));
+  let elapsed = 1;
+  let skippedTicks = 0;
+  while (skippedTicks + 1 + elapsed + values['raftstore.raft-heartbeat-ticks']! < electionTicks)
+    skippedTicks++;
+
+  const countTicks = (): void => {
+    elapsed += skippedTicks + 1;
+    skippedTicks = 0;
+    if (elapsed < limit) observer.after(tick, countTicks);
+    else campaign();
+  };
+  // A leader that has resumed rejects the pre-vote, and stays.
+  const campaign = (): void => {
+    const election = observer.after(1, suspect);
+    peer.receive(() => election.cancel());
+  };
+  const awaitKeepalive = () => observer.after(10_000 + 3000, () => observer.after(tick, countTicks));
+  let keepalive = awaitKeepalive();
+  peer.every(100, () => {
+    keepalive.cancel();
+    keepalive = awaitKeepalive();
+  });
+}
+
+/** PD runs no timer for a store. It looks at the age of the last heartbeat whenever it patrols a Region. */
+function startStoreHeartbeats(
+  { observer, peer, now, suspect }: World,
+  values: SettingValues,
+  limit: Ms,
+): void {
+  let lastHeartbeat = 0;
+  peer.every(values['raftstore.pd-store-heartbeat-tick-interval']!, () => {
+    lastHeartbeat = now();
+  });
+  observer.every(limit / 100, () => {
+    if (now() - lastHeartbeat > limit) suspect();
+  });
+}
+
+export default [
+  {
+    models: ['tikv'],
+    when: 'the Region hibernates',
+    otherValues: { 'raftstore.raft-election-timeout-ticks': 20, 'raftstore.raft-heartbeat-ticks': 5 },
+    warmup: 1000,
+    start: startHibernation,
+  },
+  {
+    models: ['tikv:store-disconnected'],
+    otherValues: { 'raftstore.pd-store-heartbeat-tick-interval': 3000 },
+    start: (world, values) => startStoreHeartbeats(world, values, 20_000),
+  },
+  {
+    models: ['tikv:store-down'],
+    otherValues: { 'schedule.max-store-down-time': 60_000 },
+    warmup: 10_000,
+    start: (world, values) => startStoreHeartbeats(world, values, values['schedule.max-store-down-time']!),
+  },
+] satisfies SystemTimers[];
