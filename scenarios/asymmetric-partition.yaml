@@ -2,6 +2,7 @@
 description: Heartbeats from n1 and n2 to n3 and n4 are dropped, but the other direction works. The two sides disagree about which nodes are alive.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: all-to-all, nodes: 4 }
 groups:
   mute: [n1, n2]

@@ -2,6 +2,7 @@
 description: Heartbeats are lost at the same rate as in lossy-link, but in bursts, as on a radio link or behind a full queue.
 stretch: true
 scale: { above: 250ms, from: 100ms }
+lengthen: true
 topology: { shape: star, senders: 5 }
 warmup: 3s
 phases:

@@ -2,6 +2,7 @@
 description: Other processes keep four cores of the host busy for 8 s, which delays all heartbeats on a small host. This scenario never runs in parallel with others.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 warmup: 4s
 phases:
   - name: busy

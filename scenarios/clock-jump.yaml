@@ -2,6 +2,7 @@
 description: The observer's clock jumps forward and back by 2 s, then a sender's clock does the same. A third clock drifts. The network only adds a delay of about 5 ms.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 4 }
 background:
   - { fault: latency, law: 'lognormal:median=5ms,sigma=0.4' }

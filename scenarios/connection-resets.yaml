@@ -3,6 +3,7 @@ description: A load balancer resets connections occasionally. Each reset interru
 stretch: true
 scale: { above: 250ms }
 heartbeat: { transport: stream }
+lengthen: true
 warmup: 4s
 phases:
   - name: resets

@@ -2,6 +2,7 @@
 description: One crash happens before a long partition, and another after it. A detector that learns from the partition’s long gap raises its timeout, and detects the second crash late.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 8 }
 groups:
   first: [n1, n2, n3, n4]

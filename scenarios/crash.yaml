@@ -2,6 +2,7 @@
 description: Senders crash repeatedly, at different points between two heartbeats. Measures detection time.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

@@ -2,6 +2,7 @@
 description: Heartbeats travel as datagrams over an unreliable network, with burst loss, duplication and reordering.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 4 }
 background:
   - { fault: latency, law: 'lognormal:median=30ms,sigma=0.4' }

@@ -2,6 +2,7 @@
 description: A link keeps going down for a few heartbeats, as with a loose cable.
 stretch: true
 scale: { above: 250ms, from: 100ms }
+lengthen: true
 warmup: 4s
 phases:
   - name: flapping

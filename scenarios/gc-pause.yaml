@@ -2,6 +2,7 @@
 description: Senders have occasional GC pauses of 0.5 s. They are slow, not dead.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

@@ -2,6 +2,7 @@
 description: The link drops 10% of heartbeats at random. Two or three consecutive losses look like a crash.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 9 }
 warmup: 3s
 phases:

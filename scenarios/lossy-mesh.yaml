@@ -3,6 +3,7 @@ description: Nine nodes watch each other through latency, 15% loss and a partiti
 stretch: false
 scale: { above: 1s }
 heartbeat: { interval: 1s }
+lengthen: true
 topology: { shape: all-to-all, nodes: 9 }
 warmup: 3s
 background:

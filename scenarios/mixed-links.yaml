@@ -2,6 +2,7 @@
 description: Six peers are in the same data centre, and three are behind a congested long-distance link. No single timeout suits both.
 stretch: true
 scale: { above: 2s }
+lengthen: true
 topology: { shape: star, senders: 9 }
 groups:
   near: [n1, n2, n3, n4, n5, n6]

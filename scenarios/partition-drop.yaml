@@ -3,6 +3,7 @@ description: The link drops all heartbeats for a while, twice. Connections stay 
 stretch: true
 scale: { above: 250ms }
 heartbeat: { transport: stream }
+lengthen: true
 warmup: 4s
 truth: { partitioned: suspect }
 phases:

@@ -3,6 +3,7 @@ description: The link holds all heartbeats for a while and then delivers them in
 stretch: true
 scale: { above: 250ms }
 heartbeat: { transport: stream }
+lengthen: true
 warmup: 4s
 truth: { partitioned: suspect }
 phases:

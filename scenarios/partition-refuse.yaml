@@ -3,6 +3,7 @@ description: The link closes its connections and refuses new ones for a while. S
 stretch: true
 scale: { above: 250ms }
 heartbeat: { transport: stream }
+lengthen: true
 warmup: 4s
 truth: { partitioned: suspect }
 phases:

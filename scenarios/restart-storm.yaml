@@ -3,6 +3,7 @@ description: Nodes crash at random and restart within a few heartbeats. Slow det
 adapt: [settling]
 stretch: true
 scale: { above: 250ms, from: 100ms }
+lengthen: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 rewarm: 500ms

@@ -2,6 +2,7 @@
 description: The observer's event loop blocks occasionally, so the observer suspects healthy peers.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: all-to-all, nodes: 4 }
 warmup: 4s
 phases:

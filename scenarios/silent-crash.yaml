@@ -2,6 +2,7 @@
 description: Hosts fail repeatedly without closing their sockets. Intended for a real system (--system). Without --system, it behaves like the crash scenario.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

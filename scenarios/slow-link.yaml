@@ -3,6 +3,7 @@ description: For 6 s, the link carries only 1 kB/s. Heartbeats every 100 ms need
 stretch: true
 scale: { above: 250ms }
 heartbeat: { transport: stream, bytes: 120 }
+lengthen: true
 warmup: 4s
 phases:
   - name: thin

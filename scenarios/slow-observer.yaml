@@ -2,6 +2,7 @@
 description: An overloaded observer processes every heartbeat, but falls behind for 4 s at a time. The senders crash only in the last phase.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 8 }
 phases:
   - name: overload

@@ -2,6 +2,7 @@
 description: The link always drops 10% of heartbeats, also during a warm-up that fills the detectors’ windows. The steady state of lossy-link.
 stretch: true
 scale: { above: 2s }
+lengthen: true
 topology: { shape: star, senders: 9 }
 warmup: 120s
 background:

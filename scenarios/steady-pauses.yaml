@@ -2,6 +2,7 @@
 description: Senders have GC pauses of 0.5 s, also during two unscored minutes in which detectors learn them. The steady state of gc-pause.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 9 }
 warmup: 1s
 phases:

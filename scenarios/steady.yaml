@@ -2,6 +2,7 @@
 description: Nothing fails until the end of the trial. Any suspicion before then is a false positive.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 warmup: 4s
 phases:
   - { name: calm, for: 15s }

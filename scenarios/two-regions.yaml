@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Six near and three distant peers, for two hours. All have GC pauses, and the distant link is sometimes congested.
 heartbeat: { interval: 1s }
+lengthen: true
 topology: { shape: star, senders: 9 }
 groups:
   near: [n1, n2, n3, n4, n5, n6]

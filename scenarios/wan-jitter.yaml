@@ -2,6 +2,7 @@
 description: A long-distance link has delays of 80 ms ± 60 ms, so heartbeats arrive out of order.
 stretch: true
 scale: { above: 250ms }
+lengthen: true
 topology: { shape: star, senders: 4 }
 background:
   - { fault: latency, delay: 80ms, jitter: 60ms }

@@ -11,6 +11,7 @@ export default defineScenario({
     'The delay spikes and decays within 2 s, as when a queue fills and drains. Then the link slows down steadily.',
   stretch: true,
   scale: { above: '250ms' },
+  lengthen: true,
   warmup: '4s',
   phases: [
     { name: 'spikes', for: '13s', faults: spikes },

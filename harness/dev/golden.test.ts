@@ -10,7 +10,7 @@ const DETECTORS = ['-d', 'fixed:timeout=300ms', 'chen:alpha=200ms', 'phi:thresho
 test('simulated runs', async () => {
   const scenarios = ['crash', 'lossy-link', 'gc-pause', 'crash-after-heal'];
   const { stdout } = await flatline(
-    ['run', ...scenarios, '--simulate', '--seed', '42', ...DETECTORS, '--json'],
+    ['run', ...scenarios, '--simulate', '--trials', '1', '--seed', '42', ...DETECTORS, '--json'],
     {
       cwd: createTestFolder(),
     },

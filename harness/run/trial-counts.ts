@@ -8,13 +8,12 @@ import {
   computeBudgetFactor,
   computeRankingFactor,
   computeThresholdsFactor,
-  countTurns,
   estimateCostInHeartbeats,
   MAX_UNASKED_RANKING_HEARTBEATS,
-  MIN_TRIALS,
   scaleTrials,
 } from './fit/exposure.ts';
 import { groupScenariosToFit } from './fit/groups.ts';
+import { countTurns, MIN_TRIALS } from './scenario/trial-cost.ts';
 
 /** A budget that nobody wrote only names a winner, which is worth a few seconds. A judgement call. */
 const MAX_DEFAULT_BUDGET_HEARTBEATS = 3_000_000;

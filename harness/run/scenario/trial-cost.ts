@@ -1,0 +1,20 @@
+/** The work of simulated trials, from which their number is chosen. */
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
+
+/** A high budget needs little time, but the mean detection time still needs crashes. A judgement call. */
+export const MIN_TRIALS = 8;
+
+/** Setting up a trial, and applying a fault, take about as long as simulating so many heartbeats. */
+const HEARTBEATS_PER_TRIAL_SETUP = 10_000;
+const HEARTBEATS_PER_FAULT_EVENT = 50;
+
+export function estimateTrialCostInHeartbeats({ links, end, scenario, faultEvents }: TrialPlan): number {
+  const overhead = HEARTBEATS_PER_TRIAL_SETUP + HEARTBEATS_PER_FAULT_EVENT * faultEvents.length;
+  return (links.length * end) / scenario.heartbeat.interval + overhead;
+}
+
+/** Protocols, systems, and models with an interval of their own take turns in the trials. */
+export function countTurns({ candidates }: PlannedScenario): number {
+  return new Set(candidates.map(({ pattern, interval }) => pattern?.label ?? interval)).size;
+}
