@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
 import { type DelayDistribution, delayAt, parseDelayDistribution } from '../../harness/base/stats/delays.ts';
 
-/** Its multiples spread evenly over [0, 1). Scoring samples heartbeats by the golden ratio, so this differs. */
+/** Multiples of this step spread evenly over [0, 1), and apart from the golden ratio that samples heartbeats. */
 const QUANTILE_STEP = Math.SQRT2 - 1;
 
 /**

@@ -69,7 +69,7 @@ export default defineSystem({
   model: modelHeartbeats,
   conditions: {
     assumed: 'the worker hangs, but its host responds',
-    others: [{ when: 'the worker’s host is unreachable', model: modelUnreachableHost }],
+    others: [{ when: 'the worker’s host is unreachable', isOutage: true, model: modelUnreachableHost }],
   },
   problem: (values) =>
     values[TCP_TIMEOUT] < 1000 * (KEEPALIVE_PROBES + 1) ? `${TCP_TIMEOUT} must be at least 11 s` : undefined,
@@ -77,7 +77,6 @@ export default defineSystem({
     values[TTL] < MIN_INTERVALS * getHeartbeatInterval(1)
       ? 'Dask always waits for at least ten heartbeat intervals (5 s or more)'
       : undefined,
-  besides: `A network outage that lasts as long as ${TCP_TIMEOUT} closes the connection and removes the worker, whatever worker-ttl is.`,
   falsePositive: 'work is duplicated: the worker’s results are lost, and its tasks are rescheduled',
   note: 'Above ten workers, the heartbeat interval grows with the cluster. A task that holds Python’s GIL blocks its worker’s heartbeats.',
   file: { name: 'distributed.yaml', format: 'yaml', own: /^distributed:/m },

@@ -32,7 +32,7 @@ function listMismatches(timers: SystemTimers, system, values) {
   return Object.keys(predicted)
     .filter(
       (figure) =>
-        !(Math.abs(predicted[figure] - measured[figure]) <= margin(figure) && margin(figure) < 1e12),
+        !(Math.abs(predicted[figure] - measured[figure]) <= margin(figure)) || measured[figure] === Infinity,
     )
     .map((figure) => `${figure}: model ${predicted[figure]}, timers ${Math.round(measured[figure])}`);
 }
@@ -45,6 +45,14 @@ const cases = allTimers.flatMap((timers) =>
     return { name: label(name, timers.when), timers, system, defaults: getDefaultSettingValues(system) };
   }),
 );
+
+test('every model has timers, in each of its states', () => {
+  const states = Object.entries(systems).flatMap(([name, system]) => [
+    name,
+    ...listOtherConditions(system).map(({ when }) => label(name, when)),
+  ]);
+  expect(new Set(cases.map(({ name }) => name))).toEqual(new Set(states));
+});
 
 describe.each(cases)('$name', ({ timers, system, defaults }) => {
   test('has the figures of its timers at the defaults', () => {

@@ -4,7 +4,7 @@ import { planRun } from '../../app/config/select.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
-import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
+import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { listBuiltInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';
 import { parseScenario } from './parse.ts';
@@ -106,7 +106,7 @@ test.each([100, 30_000])('at %i ms, a reset costs at most two heartbeats', async
 
 test('the live part of the demo keeps its times, although the demo also simulates longer intervals', async () => {
   const { scenarios } = await planRun(undefined, { named: [], suite: 'production' });
-  const alone = await loadScenario('lossy-mesh', SIMULATED_CAPABILITIES);
+  const alone = await loadScenario('lossy-mesh', LIVE_CAPABILITIES);
   expect(scenarios.find(({ cluster }) => cluster === 'live').planOf(0).phases).toEqual(
     alone.planOf(0).phases,
   );
