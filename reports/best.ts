@@ -9,7 +9,7 @@ import { pluralize } from '../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
 import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
-import { hasSeveralRowIntervals } from '../harness/judge/scoring/row-pattern.ts';
+import { haveRowsOwnHeartbeats } from '../harness/judge/scoring/row-pattern.ts';
 import { passesChecks } from '../harness/judge/scoring/summary.ts';
 import { describeAdvantage } from './findings/advantage.ts';
 import { findConfigurationName } from './findings/ruled-out.ts';
@@ -116,7 +116,7 @@ export function formatRunConditions(
   const cluster = getReportedOrigin(first);
   if (cluster === 'real') return '';
   const hasOwnInterval =
-    first.nodes !== undefined || scenarios.some(hasSeveralRowIntervals) || title.includes('every ');
+    first.nodes !== undefined || scenarios.some(haveRowsOwnHeartbeats) || title.includes('every ');
   const parts = [
     ...(title.includes(cluster) ? [] : [cluster]),
     ...(hasOwnInterval ? [] : [formatHeartbeatRhythm([first], formatHeartbeatInterval(first.interval))]),

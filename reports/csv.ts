@@ -6,7 +6,7 @@ import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import type { ConfidenceBounds } from '../harness/base/stats/intervals.ts';
 import { escapeForTextFile } from '../harness/base/util/escape.ts';
 import type { BenchResult, CallTimingStats } from '../harness/judge/candidates/bench/result.ts';
-import { getRowHeartbeatInterval } from '../harness/judge/scoring/row-pattern.ts';
+import { getRowExchange, getRowHeartbeatInterval } from '../harness/judge/scoring/row-pattern.ts';
 import {
   COMPARISON_QUANTILES,
   computeTraceParetoFronts,
@@ -90,7 +90,7 @@ function buildRunRow(
     state: scenario.invalid.length > 0 || hasInvalidCheck ? 'invalid' : scenario.state,
     seed: scenario.seed,
     interval_ms: getRowHeartbeatInterval(scenario, row) ?? scenario.interval,
-    transport: scenario.transport,
+    transport: getRowExchange(scenario, row).transport,
     detector: row.detector,
     candidate: row.label,
     params: JSON.stringify(row.params),

@@ -10,7 +10,12 @@ import { unique } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';
 import { formatSenderSample } from '../harness/judge/scoring/prose.ts';
-import { getRowHeartbeatInterval, getRowPatternName } from '../harness/judge/scoring/row-pattern.ts';
+import {
+  getRowExchange,
+  getRowHeartbeatInterval,
+  getRowPatternName,
+  listExchanges,
+} from '../harness/judge/scoring/row-pattern.ts';
 import type { RowInScenario } from '../harness/judge/scoring/summary.ts';
 import { formatAbbreviatedList } from './text.ts';
 
@@ -50,7 +55,7 @@ export function summarizeHeartbeatSetup(scenario: ScenarioResult): string {
   if (cluster === 'recorded') return `a heartbeat every ${formatIntervals([interval])}`;
   if (nodes !== undefined) return formatPatterns(listRows({ scenarios: [scenario] }));
   const intervals = formatIntervalsInUse({ scenarios: [scenario] }) ?? formatIntervals([interval]);
-  return formatHeartbeatRhythm([scenario], intervals, 'push');
+  return formatHeartbeatRhythm(listExchanges(scenario), intervals, 'push');
 }
 
 function describeLinks(rows: readonly RowInScenario[], isBesidePatterns: boolean): string {
@@ -58,7 +63,7 @@ function describeLinks(rows: readonly RowInScenario[], isBesidePatterns: boolean
   const topology = topologies.length === 1 ? ` (${topologies[0]})` : '';
   const subject = isBesidePatterns ? 'Without a protocol, each link' : 'Each link';
   const rhythm = formatHeartbeatRhythm(
-    rows.map(({ scenario }) => scenario),
+    rows.map(({ scenario, row }) => getRowExchange(scenario, row)),
     formatIntervalsInUse({ rows })!,
   );
   return `${subject} carries a ${rhythm}${topology}.`;

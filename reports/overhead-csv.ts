@@ -12,6 +12,7 @@ import {
   EXTRAPOLATED_CLUSTER_SIZE,
   extrapolateClusterTraffic,
 } from '../harness/judge/scoring/overhead/cluster-traffic.ts';
+import { getRowExchange } from '../harness/judge/scoring/row-pattern.ts';
 
 type Cells = Readonly<Record<string, string | number | null>>;
 
@@ -29,7 +30,7 @@ export function buildOverheadCsvRows(result: Result, measured: MeasuredOverhead)
         cluster: getReportedOrigin(scenario),
         project: scenario.project ?? '',
         interval_ms: row.interval ?? scenario.interval,
-        transport: scenario.transport,
+        transport: getRowExchange(scenario, row).transport,
         pattern_nodes: scenario.nodes ?? null,
         detector: row.detector,
         candidate: row.label,

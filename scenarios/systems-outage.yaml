@@ -1,17 +1,14 @@
 # yaml-language-server: $schema=./schema.json
-description: A link fails for 50 heartbeats, and then senders crash. Measures the false positives and detection time of system models, scaled to a 50 ms heartbeat interval.
-stretch: true
-scale: { above: 250ms, from: 50ms }
-heartbeat: { interval: 50ms }
-warmup: 8s
+description: The links fail for 20 s every 5 minutes, after a long calm. Measures the false positives and detection time of system models (--simulate).
+simulatedOnly: true
+stretch: false
+assumeCrashes: true
+heartbeat: { interval: 1s }
+warmup: 1000s
 detectors: [systems]
 phases:
-  - { name: calm, for: 3s }
-  - name: cut
-    for: 7s
+  - { name: calm, for: 3h }
+  - name: outages
+    for: 1h
     faults:
-      - { fault: partition, from: senders, to: observers, kind: drop, at: 500ms, for: 2.5s }
-  - name: crashes
-    for: 20s
-    faults:
-      - { fault: crash, node: senders }
+      - { fault: partition, from: senders, to: observers, for: 20s, every: 5m }

@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=./schema.json
-description: Measures the false positives of system models under packet loss, jitter, and pauses of the observer or a sender. The models are scaled to a 50 ms heartbeat interval.
-scale: { above: 250ms }
-heartbeat: { interval: 50ms }
-warmup: 8s
+description: Measures the false positives of system models under packet loss, jitter, and pauses of 5 s of the observer or a sender (--simulate).
+simulatedOnly: true
+stretch: false
+assumeCrashes: true
+heartbeat: { interval: 1s }
+warmup: 1000s
 detectors: [systems]
+background:
+  - { fault: latency, from: senders, to: observers, delay: 40ms, jitter: 30ms }
+  - { fault: loss, from: senders, to: observers, rate: 10% }
 phases:
-  - name: rough
-    for: 20s
+  - name: pauses
+    for: 4h
     faults:
-      - { fault: latency, from: senders, to: observers, delay: 40ms, jitter: 30ms }
-      - { fault: loss, from: senders, to: observers, rate: 10% }
-  - name: stalls
-    for: 12s
-    faults:
-      - { fault: pause, node: senders, at: 1s, for: 300ms, every: 4s }
-      - { fault: stall, node: observers, at: 3s, for: 500ms, every: 4s }
+      - { fault: pause, node: senders, for: 5s, every: 10m }
+      - { fault: stall, node: observers, for: 5s, every: 11m }

@@ -125,7 +125,7 @@ export function describeTrialForProgress(
 ): TrialProgressInfo {
   const { trialIndex, scenario, pattern, end: length } = plan;
   const name = { scenario: title, length, again };
-  if (!isRealSystem(pattern)) return { ...name, trialIndex, trialCount: scenario.trials };
+  if (!isRealSystem(pattern)) return { ...name, trialIndex, trialCount: plan.trialCount ?? scenario.trials };
   const trialCount = scenario.trials / candidates.length;
   return { ...name, trialIndex: getTrialNumber(plan) - 1, trialCount, system: pattern.label };
 }

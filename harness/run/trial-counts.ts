@@ -2,6 +2,7 @@
  * Chooses the automatic length of a simulation. It never depends on a clock, so every machine, shard and later
  * run gets the same. Unless detectors are fitted, it does not depend on the other scenarios of the run either.
  */
+import { listParts } from '../base/model/parts.ts';
 import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import { findMax } from '../base/stats/arrays.ts';
 import {
@@ -22,7 +23,7 @@ const MAX_DEFAULT_BUDGET_HEARTBEATS = 3_000_000;
 export async function applyAutomaticTrialCounts(
   scenarios: readonly PlannedScenario[],
 ): Promise<PlannedScenario[]> {
-  const groups = groupScenariosToFit(scenarios);
+  const groups = groupScenariosToFit(scenarios.map((planned) => listParts(planned)[0]!));
   const factors = new Map<PlannedScenario, number>();
   for (const members of groups) {
     const factor = computeRankingFactor(members, groups.length);
@@ -30,23 +31,26 @@ export async function applyAutomaticTrialCounts(
   }
   const lengthened: PlannedScenario[] = [];
   for (const planned of scenarios) {
-    const { withTrials, repeats, scenario } = planned;
-    if (!withTrials || (repeats !== undefined && !factors.has(planned))) {
-      lengthened.push(planned);
-      continue;
+    const parts = listParts(planned);
+    let current = planned;
+    for (const [i, part] of parts.entries()) {
+      const { withTrials, repeats, scenario } = part;
+      if (!withTrials || (repeats !== undefined && !factors.has(part))) continue;
+      const needed =
+        scenario.recording?.trialsPerPass ??
+        (part.virtualTime
+          ? await countProgramTrials(part)
+          : scaleTrials(part, factors.get(part) ?? computeDetectorFactor(part, parts.length)));
+      if (needed > scenario.trials / countTurns(part)) current = await current.withTrials!(needed, i);
     }
-    const needed =
-      scenario.recording?.trialsPerPass ??
-      (planned.virtualTime
-        ? await countProgramTrials(planned)
-        : scaleTrials(planned, factors.get(planned) ?? computeDetectorFactor(planned)));
-    lengthened.push(needed > scenario.trials / countTurns(planned) ? await withTrials(needed) : planned);
+    lengthened.push(current);
   }
   return lengthened;
 }
 
-function computeDetectorFactor(planned: PlannedScenario): number {
-  const cost = estimateCostInHeartbeats(planned) * countTurns(planned);
+/** @param partCount the number of parts that share the limits on heartbeats */
+function computeDetectorFactor(planned: PlannedScenario, partCount: number): number {
+  const cost = estimateCostInHeartbeats(planned) * countTurns(planned) * partCount;
   const maxForBudget = planned.budget === undefined ? MAX_DEFAULT_BUDGET_HEARTBEATS / cost : Infinity;
   const needed = findMax([
     computeThresholdsFactor(planned, 'ranking'),

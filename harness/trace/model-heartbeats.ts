@@ -18,20 +18,22 @@ export function listHeartbeatTrials({ run, trials }: Trace): readonly Trial[] {
 
 /**
  * Returns the trials whose heartbeats have the interval that the trace names. A replay assumes that interval,
- * but a run also has trials at the intervals of its models.
+ * but a run also has trials with the heartbeats of its models.
  */
 export function listTrialsAtTraceInterval({
   about,
   trials,
 }: Pick<Trace, 'about' | 'trials'>): readonly Trial[] {
   return trials.filter(
-    (trial) => !isRecordedTrial(trial) || (trial.plan.interval ?? about.interval) === about.interval,
+    (trial) =>
+      !isRecordedTrial(trial) ||
+      (!trial.plan.part && (trial.plan.interval ?? about.interval) === about.interval),
   );
 }
 
 /** Whether a run has trials at several heartbeat intervals. */
 export function hasTrialsAtOtherIntervals(run: TracedScenarioRun | undefined): boolean {
-  return new Set(run?.candidates.map(({ interval }) => interval)).size > 1;
+  return new Set(run?.candidates.map(({ part, interval }) => part ?? interval)).size > 1;
 }
 
 /**

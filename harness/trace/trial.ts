@@ -15,7 +15,7 @@ import { applyPatternHeartbeat, selectClusterForPattern } from '../base/model/ca
 import { type ClusterKind, linkName, type Ms, type NodeId } from '../base/model/cluster.ts';
 import { listLinksCrossing } from '../base/model/exchange.ts';
 import type { FaultEffect, FaultEvent } from '../base/model/fault.ts';
-import type { Scenario } from '../base/model/scenario.ts';
+import { getOwnScenario } from '../base/model/parts.ts';
 import type { PlannedTrials, TrialPlan } from '../base/model/trial-plan.ts';
 import { isInVirtualTime, isRealSystem } from '../base/subject.ts';
 import { type StoredPingDelays, toStoredPingDelays } from './ping-delays.ts';
@@ -228,7 +228,9 @@ export interface StoredTrialDescription {
       WithStoredPattern<TrialPlan>,
       'trialIndex' | 'seed' | 'nodes' | 'faultEvents' | 'pattern' | 'repetition' | 'interval' | 'chaos'
     > &
-      Partial<Pick<TrialPlan, 'headStart' | 'uncounted' | 'hasOwnTimes' | 'scenario' | 'phases' | 'end'>>;
+      Partial<
+        Pick<TrialPlan, 'headStart' | 'uncounted' | 'part' | 'hasOwnTimes' | 'scenario' | 'phases' | 'end'>
+      >;
   };
   /**
    * The ground truth and time-axis labels of a trial that does not come from a scenario. Set only if the
@@ -271,7 +273,9 @@ function describeRecorded(trial: RecordedTrial): Required<StoredTrialDescription
       ...(plan.headStart !== undefined && { headStart: plan.headStart }),
       ...(plan.uncounted && { uncounted: plan.uncounted }),
       ...(plan.chaos && { chaos: plan.chaos }),
-      ...(hasOwnTimes && { hasOwnTimes, scenario: plan.scenario, phases: plan.phases, end: plan.end }),
+      ...(hasOwnTimes && { hasOwnTimes, phases: plan.phases, end: plan.end }),
+      // The header of the trace has the scenario of each part.
+      ...(plan.part === undefined ? hasOwnTimes && { scenario: plan.scenario } : { part: plan.part }),
     }),
     end,
     faultRecords,
@@ -305,8 +309,7 @@ export function restoreTrial(
     until: event.until ?? Number.POSITIVE_INFINITY,
   }));
   const { phases = run.phases, end: length = run.length } = plan;
-  const scenario =
-    plan.scenario ?? applyPatternHeartbeat(withInterval(run.scenario, plan.interval), plan.pattern);
+  const scenario = plan.scenario ?? applyPatternHeartbeat(getOwnScenario(run.scenario, plan), plan.pattern);
   const logsMessages = plan.pattern !== undefined || scenario.heartbeat.roundTrip;
   const recorded: RecordedTrial = {
     ...rest,
@@ -321,10 +324,6 @@ export function restoreTrial(
     marks: [],
   };
   return recorded;
-}
-
-function withInterval(scenario: Scenario, interval: Ms | undefined): Scenario {
-  return interval === undefined ? scenario : { ...scenario, heartbeat: { ...scenario.heartbeat, interval } };
 }
 
 /** Restores open-ended events after parsing, because JSON stores an end time of Infinity as null. */

@@ -3,7 +3,7 @@ import type { MetricUnit } from '../../harness/base/model/checks.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
-import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.ts';
+import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/row-pattern.ts';
 import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
 import { createShortNameLookup } from './names.ts';
 import { DEFAULT_CHART_WIDTH_PX, listLogAxisTicks, themeColour, VEGA_THEME_CONFIG } from './theme.ts';
@@ -102,7 +102,7 @@ function buildBar(name: string, value: number | null | undefined, unit: MetricUn
 function buildTrafficBars(scenario: ScenarioResult): Bar[] {
   const rows = scenario.rows.filter(({ figures }) => figures.traffic !== undefined);
   const [first] = rows;
-  if (first?.figures.traffic?.per === 'link' && !hasSeveralRowIntervals(scenario)) {
+  if (first?.figures.traffic?.per === 'link' && !haveRowsOwnHeartbeats(scenario)) {
     return [
       ...buildBar('payload', first.metrics['bytes_sent']?.value, 'B/s'),
       ...buildBar('on the wire', first.metrics['wire_bytes_sent']?.value, 'B/s'),

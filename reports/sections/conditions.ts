@@ -5,15 +5,17 @@ import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import { getReportedOrigin } from '../../harness/base/model/scenario-identity.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { unique } from '../../harness/base/stats/arrays.ts';
+import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
+import { listExchanges, listTransports } from '../../harness/judge/scoring/row-pattern.ts';
 import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { describeScenarioFault, formatFaultName } from '../fault-text.ts';
 import { describeHeartbeatSetup, formatIntervalsInUse, formatTopology } from '../heartbeat-setup.ts';
 import type { ReportLength } from '../model.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
 import { isDetectorBenchmark } from '../run-kind.ts';
-import { capitalizeFirstLetter } from '../text.ts';
+import { capitalizeFirstLetter, formatAbbreviatedList } from '../text.ts';
 import { describeLostHeartbeats } from './lost-heartbeats.ts';
 
 /** With more faults than this, only their kinds are named, so that the sentence fits in a few lines. */
@@ -49,6 +51,16 @@ function describeUnsuited(scenarios: readonly ScenarioResult[]): string[] {
   return [`Not run: ${formatList(names)}, whose fixed schedule does not suit a random interval.`];
 }
 
+/** Names the state of each system that the figures of its model assume. */
+function describeAssumptions(scenarios: readonly ScenarioResult[]): string[] {
+  const rows = scenarios.flatMap((scenario) => scenario.rows).filter(({ assumes }) => assumes);
+  const assumptions = [...Map.groupBy(rows, ({ assumes }) => assumes)].map(([assumed, models]) => {
+    const names = unique(models.map((model) => splitLabelIntoNameAndParams(model).name));
+    return `${assumed} (${formatAbbreviatedList(names)})`;
+  });
+  return assumptions.length > 0 ? [`Assumed: ${assumptions.join('; ')}.`] : [];
+}
+
 /** Says what was tested in about two lines. The parameters follow only if the table hides a value. */
 function summarizeConditions(result: Result): string[] {
   const groups = groupScenarios(result.scenarios);
@@ -62,22 +74,24 @@ function summarizeConditions(result: Result): string[] {
     ...describeFaults(scenarios, 'brief'),
     ...describeUnsuited(scenarios),
   ];
-  return [paragraph.join(' '), ...(unfitted.some(hidesValue) ? describeParameters(unfitted) : [])];
+  return [
+    paragraph.join(' '),
+    ...describeAssumptions(scenarios),
+    ...(unfitted.some(hidesValue) ? describeParameters(unfitted) : []),
+  ];
 }
 
 function describeNodes(scenarios: readonly ScenarioResult[]): string[] {
   const list = (texts: readonly string[]): string => formatList(unique(texts), 'or');
   const origin = capitalizeFirstLetter(formatList(unique(scenarios.map(getReportedOrigin))));
-  const transports = list(
-    scenarios.filter(({ cluster }) => cluster !== 'recorded').map(({ transport }) => transport),
-  );
+  const transports = list(scenarios.filter(({ cluster }) => cluster !== 'recorded').flatMap(listTransports));
   const label = transports === '' ? origin : `${origin} (${transports})`;
   if (scenarios.some(({ nodes }) => nodes !== undefined))
     return [`${label}:`, ...describeHeartbeatSetup({ scenarios })];
   const topologies = unique(scenarios.map(formatTopology));
   const topology = topologies.length === 1 ? topologies[0] : `${topologies.length} topologies`;
   return [
-    `${label}: ${topology}, ${formatHeartbeatRhythm(scenarios, formatIntervalsInUse({ scenarios })!)}.`,
+    `${label}: ${topology}, ${formatHeartbeatRhythm(scenarios.flatMap(listExchanges), formatIntervalsInUse({ scenarios })!)}.`,
   ];
 }
 
@@ -97,15 +111,19 @@ export function describeRunConditions(result: Pick<Result, 'scenarios'>): string
       scenarios.some(({ sweep }) => sweep !== undefined),
   );
   if (groups.length === 0)
-    return describeFaults(
-      result.scenarios.filter(({ cluster, invalid }) => cluster !== 'real' && invalid.length === 0),
-    );
+    return [
+      ...describeFaults(
+        result.scenarios.filter(({ cluster, invalid }) => cluster !== 'real' && invalid.length === 0),
+      ),
+      ...describeAssumptions(result.scenarios),
+    ];
   const scenarios = groups.flatMap((group) => group.scenarios);
   const configurations = groups.flatMap((group) => group.configurations);
   return [
     ...describeFaults(scenarios),
     ...describeTransports(scenarios),
     ...describeUnsuited(scenarios),
+    ...describeAssumptions(scenarios),
     // The ranked table has the values of a fitted setting.
     ...describeParameters(configurations.filter(({ rows }) => !rows[0]!.scenario.fit)),
   ];
@@ -128,7 +146,22 @@ function describeFaults(allScenarios: readonly ScenarioResult[], length: ReportL
     (length === 'full' || details.join('; ').length <= MAX_BRIEF_FAULT_CHARS);
   const isDetailed = isStored && !isRecorded && scenarioCount === 1 && isShort;
   const faults = `${label}: ${isDetailed ? details.join('; ') : formatList(kinds)}.`;
-  return [[faults, ...describeLostHeartbeats(scenarios)].join(' ')];
+  return [
+    [
+      faults,
+      ...(isDetailed ? describeOwnTimes(scenarios[0]!) : []),
+      ...describeLostHeartbeats(scenarios),
+    ].join(' '),
+  ];
+}
+
+/** The faults of a scenario are those at its own interval, but each model stretches them to its own. */
+function describeOwnTimes({ rows, retimed, interval }: ScenarioResult): string[] {
+  const isStretched = (retimed?.scaledBy ?? retimed?.minCrashLength) !== undefined;
+  if (!isStretched || new Set(rows.map((row) => row.interval)).size === 1) return [];
+  return [
+    `These times are for a heartbeat every ${formatDurationSpaced(interval)}, and differ at the other intervals.`,
+  ];
 }
 
 /** A scenario without a list of faults, such as a search, names them in the timelines of its links. */
@@ -141,7 +174,8 @@ function describeTransports(scenarios: readonly ScenarioResult[]): string[] {
   // A real system has its own transport, and that of a recording is unknown.
   const transports = scenarios
     .filter(({ cluster }) => cluster === 'live' || cluster === 'simulated')
-    .map(({ transport }) => TRANSPORT_DESCRIPTIONS[transport] ?? transport);
+    .flatMap(listTransports)
+    .map((transport) => TRANSPORT_DESCRIPTIONS[transport] ?? transport);
   const mode = scenarios.every(({ cluster }) => cluster === 'simulated') ? ', simulated' : '';
   return transports.length > 0 ? [`Transport: ${formatList(unique(transports), 'or')}${mode}.`] : [];
 }

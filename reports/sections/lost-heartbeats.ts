@@ -1,14 +1,20 @@
 /** Says what packet loss did to heartbeats, which can change a false-positive rate a thousandfold. */
+
 import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { unique } from '../../harness/base/stats/arrays.ts';
+import { listTransports } from '../../harness/judge/scoring/row-pattern.ts';
 import { formatAbbreviatedList } from '../text.ts';
 
 export function describeLostHeartbeats(scenarios: readonly ScenarioResult[]): string[] {
   const fates = scenarios.flatMap((scenario) =>
-    listLossFates(scenario).map((fate) => ({ fate, name: scenario.name })),
+    listTransports(scenario)
+      .flatMap((transport) => listLossFates(scenario, transport))
+      .map((fate) => ({ fate, name: scenario.name })),
   );
   const byFate = Map.groupBy(fates, ({ fate }) => fate);
+  if (byFate.size > 1 && scenarios.some((scenario) => listTransports(scenario).length > 1))
+    return ['Lost heartbeats were retransmitted on a stream, and otherwise dropped.'];
   const phrases = [...byFate].map(([fate, affected]) =>
     byFate.size === 1
       ? fate
@@ -17,7 +23,7 @@ export function describeLostHeartbeats(scenarios: readonly ScenarioResult[]): st
   return phrases.length > 0 ? [`Lost heartbeats were ${phrases.join(', and ')}.`] : [];
 }
 
-function listLossFates({ cluster, transport, faults = [] }: ScenarioResult): string[] {
+function listLossFates({ cluster, faults = [] }: ScenarioResult, transport: string): string[] {
   if (cluster !== 'live' && cluster !== 'simulated') return [];
   const retransmitted =
     cluster === 'live' ? 'retransmitted (live, a delay stands in for the lost packet)' : 'retransmitted';

@@ -12,7 +12,7 @@ import {
   EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { computeWireByteRate } from '../../harness/judge/scoring/overhead/deployed-traffic.ts';
-import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.ts';
+import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/row-pattern.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import { chooseHeadlineTraffic } from '../headline-traffic.ts';
 import type { ColumnDefinition, LabelledValue, ReportBlock } from '../model.ts';
@@ -49,7 +49,7 @@ function findWithSharedTraffic({
   scenarios,
   configurations,
 }: ScenarioGroup): ConfigurationSummary | undefined {
-  if (scenarios.some(hasSeveralRowIntervals)) return undefined;
+  if (scenarios.some(haveRowsOwnHeartbeats)) return undefined;
   return configurations.find(({ traffic }) => traffic?.per === 'link');
 }
 

@@ -5,6 +5,7 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { countTrialsPerSystem } from '../../harness/base/trial-number.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
+import { listTransports } from '../../harness/judge/scoring/row-pattern.ts';
 import { formatTopology, summarizeHeartbeatSetup } from '../heartbeat-setup.ts';
 import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
 
@@ -13,7 +14,7 @@ import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
  * s · seed 1".
  */
 export function formatScenarioSetup(scenario: ScenarioResult): string {
-  const { cluster, topology, transport, cutShort, seed } = scenario;
+  const { cluster, topology, cutShort, seed } = scenario;
   const trialCount = countTrialsPerSystem(scenario);
   const duration = formatTrialLength(scenario);
   const times = trialCount.planned === 1 ? '' : ` × ${trialCount.completed} of ${trialCount.planned}`;
@@ -24,7 +25,7 @@ export function formatScenarioSetup(scenario: ScenarioResult): string {
     getReportedOrigin(scenario),
     scenario.writtenTopology ? `${topology}, all-to-all instead of a star` : formatTopology(scenario),
     summarizeHeartbeatSetup(scenario),
-    ...(hasTransport ? [transport] : []),
+    ...(hasTransport ? [listTransports(scenario).join(' or ')] : []),
     ...trials,
     ...(cutShort ? [`stopped early because ${cutShort.row} failed ${cutShort.condition}`] : []),
   ].join(' · ');

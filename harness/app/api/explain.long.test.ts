@@ -134,7 +134,7 @@ test('the flags that an incident prints select it again, after a warm-up and an 
 
 test('a run brings its own settings, and its report names the command for each false positive', async () => {
   const cwd = createTestFolder();
-  const detectors = ['-d', 'fixed:timeout=300ms', 'phi', 'system:akka'];
+  const detectors = ['-d', 'fixed:timeout=300ms', 'phi', 'system:akka:scale=0.1'];
   const { stdout } = await flatline(
     ['run', 'gc-pause', 'crash', '--simulate', '--seed', '1', ...detectors, '--json'],
     { cwd },

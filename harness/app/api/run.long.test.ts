@@ -221,7 +221,7 @@ export default defineDetector({ name: 'mine', params: {}, create: () => ({ heart
   expect(detectors.map((detector) => result.candidate(detector).label)).toEqual([
     'mine',
     'phi',
-    'system:akka ×0.1',
+    'system:akka',
     'standard',
     'standard timeout=500ms',
     'standard timeout=500ms minTimeout=900ms',

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { listDocumentedCommandOutputs, splitShellArguments } from '../../dev/testing/guides.ts';
@@ -47,4 +48,23 @@ test('two lengths that differ by one step never look alike', async () => {
   const args = ['cliff', 'delay', '-d', 'fixed:5m', '--interval', '30s', '--trials', '1', '--simulate'];
   const { stdout } = await flatline(args, { cwd: createTestFolder() });
   expect(stdout).toContain('tolerates a delay of 269.9s, but not 270s');
+});
+
+test('names the heartbeats that each configuration had, and what a model assumes', async () => {
+  const model = `system:${fileURLToPath(new URL('../../dev/testing/subjects/declared-system.ts', import.meta.url))}`;
+  const args = [
+    'cliff',
+    'pause',
+    '-d',
+    'fixed:1s',
+    `${model}:pings=1`,
+    '--simulate',
+    '--step',
+    '400ms',
+    '--trials',
+    '2',
+  ];
+  const { stdout } = await flatline(args, { cwd: createTestFolder() });
+  expect(stdout).toMatch(/^With a heartbeat every 100ms \(--interval\):\nfixed .* pause of 800ms/);
+  expect(stdout).toMatch(/With a ping every 2s \(the model’s own\):\n.* pause of 12.8s.* the client is idle/);
 });

@@ -1,12 +1,13 @@
 /** `flatline cliff`: finds the shortest pause or delay at which a configuration suspects a live node. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { Argument, Command, Option } from '@commander-js/extra-typings';
 import type { Ms } from '../../base/model/cluster.ts';
 import { formatHeartbeatRhythm, pickExchange } from '../../base/model/exchange.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { formatPercent } from '../../base/util/units.ts';
-import type { TippingPoint } from '../api/cliff.ts';
+import type { HeartbeatRhythm, TippingPoint } from '../api/cliff.ts';
 import { runOptionDefinitions } from '../config/run-options.ts';
 import { createIntervalJitterOption, createRoundTripOption } from './exchange-flags.ts';
 import { parseDurationFlag, wholeNumberParser } from './options.ts';
@@ -47,17 +48,21 @@ export function cliffCommand(terminal: Terminal) {
     .option('--seed <number>', 'random seed (default: 42)', wholeNumberParser(0))
     .option('--json', 'print the result as JSON')
     .addHelpText('after', HELP)
-    .action(async (what, flags) => {
+    .action(async (what, flags, command) => {
       const { detector: detectors, system, simulate, interval, step, trials, seed, json } = flags;
       const { chooseDefaultMaxFaultLength, findTippingPoints, usesToleratedPause } = await import(
         '../api/cliff.ts'
       );
       const exchange = pickExchange({ roundTrip: flags.roundTrip, jitter: flags.intervalJitter });
+      const isIntervalChosen = command.getOptionValueSource('interval') === 'cli';
       const { log } = terminal;
       await runInterruptibly({ env: terminal.env, log }, 'stopping', async (signal) => {
         const upTo =
           flags.upTo ??
-          (await chooseDefaultMaxFaultLength({ system, detectors, interval, ...exchange }, step));
+          (await chooseDefaultMaxFaultLength(
+            { system, detectors, interval, isIntervalChosen, ...exchange },
+            step,
+          ));
         const trying = (length: number): void => log(`trying a ${what} of ${formatDurationExact(length)}`);
         const request = {
           what,
@@ -65,6 +70,7 @@ export function cliffCommand(terminal: Terminal) {
           system,
           simulate,
           interval,
+          isIntervalChosen,
           ...exchange,
           step,
           upTo,
@@ -74,22 +80,26 @@ export function cliffCommand(terminal: Terminal) {
           trying,
         };
         const cliffs = await findTippingPoints({ ...request, ...(!simulate && { log }) });
+        const hasDetectors = !system && cliffs.some(({ heartbeat }) => !heartbeat);
+        const shared = hasDetectors ? { interval, ...exchange } : findSharedHeartbeat(cliffs);
         if (json) {
-          terminal.print(
-            JSON.stringify({ what, ...(!system && { interval }), ...exchange, step, upTo, trials, cliffs }),
-          );
+          terminal.print(JSON.stringify({ what, ...shared, step, upTo, trials, cliffs }));
           return;
         }
-        const lines = cliffs.map(
-          (cliff) => describeTippingPoint(what, step, cliff) + describeSettling(cliff),
+        const describe = (cliff: TippingPoint): string =>
+          describeTippingPoint(what, step, cliff) + describeConditions(cliff);
+        const byHeading = Map.groupBy(cliffs, ({ heartbeat }) =>
+          heartbeat
+            ? `With a ${formatRhythm(heartbeat)} (the model’s own):`
+            : `With a ${formatRhythm({ interval, ...exchange })} (--interval):`,
         );
-        const heading = system
-          ? []
-          : [`With a ${formatHeartbeatRhythm([exchange], formatDuration(interval))} (--interval):`];
+        const lines = system
+          ? cliffs.map(describe)
+          : [...byHeading].flatMap(([heading, group]) => [heading, ...group.map(describe)]);
         const basis = usesToleratedPause(request)
           ? `A tolerated pause follows from the detector’s deadlines. False positives are counted in ${pluralize(trials, 'trial')}.`
           : describeConfidence(what, trials);
-        terminal.print([...heading, ...lines, '', basis, ''].join('\n'));
+        terminal.print([...lines, '', basis, ''].join('\n'));
       });
     });
 }
@@ -129,6 +139,16 @@ function describeTippingPoint(what: string, step: Ms, { label, survived, tipped 
     : `${toleratedText}, but not ${length} ${falsePositiveCount}.`;
 }
 
-function describeSettling({ isUnsettled }: TippingPoint): string {
-  return isUnsettled ? ' It had not settled, so it may tolerate less later.' : '';
+function describeConditions({ isUnsettled, assumes }: TippingPoint): string {
+  const settling = isUnsettled ? ' It had not settled, so it may tolerate less later.' : '';
+  return assumes === undefined ? settling : `${settling} This assumes that ${assumes}.`;
+}
+
+function formatRhythm(heartbeat: HeartbeatRhythm): string {
+  return formatHeartbeatRhythm([heartbeat], formatDuration(heartbeat.interval));
+}
+
+function findSharedHeartbeat(cliffs: readonly TippingPoint[]): HeartbeatRhythm | undefined {
+  const first = cliffs[0]?.heartbeat;
+  return cliffs.every(({ heartbeat }) => isDeepStrictEqual(heartbeat, first)) ? first : undefined;
 }

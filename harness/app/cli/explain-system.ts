@@ -149,10 +149,10 @@ function formatExampleCommands({
   const system = quoteShellArgument(name);
   const model = quoteShellArgument(`${SYSTEM_MODEL_PREFIX}${name}`);
   const start = program ? [`  flatline run crash --system ${system}`] : [];
-  if (example === undefined) return [`  flatline run crash -d ${model}`, ...start];
+  if (example === undefined) return [`  flatline run systems-crash --simulate -d ${model}`, ...start];
   return [
     ...start,
-    `  flatline run crash -d ${model} ${quoteShellArgument(`${SYSTEM_MODEL_PREFIX}${name}:${example}`)}`,
+    `  flatline run systems-crash --simulate -d ${model} ${quoteShellArgument(`${SYSTEM_MODEL_PREFIX}${name}:${example}`)}`,
     `  flatline trace record --host 0.0.0.0 --interval ${formatDurationExact(recording)} --for 7d -o week.fltrace`,
     `  flatline tune week.fltrace --system ${system}${file ? ` --settings ${file}` : ''}`,
     '',

@@ -28,14 +28,6 @@ test('a model detects crashes although its real timeout is beyond the ceiling', 
   expect(exitCode).toBe(0);
 });
 
-test('a scaled model that met other faults does not win, and the verdict says that it was scaled', async () => {
-  const { exitCode, text } = await run([...PAUSES, '--interval', '1s', '-d', 'system:frr', 'fixed:9s']);
-  expect(exitCode).toBe(0);
-  expect(text).toContain('passed all checks. A model was scaled; its real timeouts need --interval 262.5ms.');
-  expect(text).toMatch(/system:frr ×3.81 [^:]* pass its scaled timeouts /);
-  expect(text).toContain('fixed 9s had no false positives');
-});
-
 test('an inconclusive check is named, with its reason and what would decide it', async () => {
   const threshold = ['--threshold', 'false_positives <= 9', 'detection_time p(99) < 2s'];
   const { exitCode, text } = await run(['crash', '--simulate', '-d', 'fixed:1s', ...threshold]);

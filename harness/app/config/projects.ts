@@ -94,7 +94,11 @@ export async function resolveScenarioRefs(
       ? await resolveSuiteRefs(suiteDefinition, wanted, config)
       : config?.projects
         ? await selectRefsFromProjects(config, inSuite, wanted)
-        : await resolveRefsByName(await pinSuiteScenarios([...named, ...inSuite], named), wanted, config);
+        : await resolveRefsByName(
+            await pinSuiteScenarios([...named, ...inSuite], named),
+            { ...wanted, cluster: wanted.cluster ?? suiteDefinition?.cluster },
+            config,
+          );
   const marked = baseRefs.map((ref) =>
     named.some((text) => isNamed(ref, text)) ? { ...ref, context: { ...ref.context, isNamed: true } } : ref,
   );

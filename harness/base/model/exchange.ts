@@ -2,7 +2,7 @@
 import { memoizeWeak } from '../stats/memoize.ts';
 import { formatList } from '../util/text.ts';
 import { formatPercent, formatPercentExact } from '../util/units.ts';
-import { type Link, linkName, type Ms, reverseLink } from './cluster.ts';
+import { type Link, linkName, type Ms, reverseLink, type Transport } from './cluster.ts';
 
 /** Both fields are absent by default, so that they do not change the hash of a scenario without them. */
 export interface HeartbeatExchange {
@@ -13,6 +13,12 @@ export interface HeartbeatExchange {
   readonly roundTrip?: true | undefined;
   /** The fraction by which each interval is at most shorter or longer than the mean. It is drawn uniformly. */
   readonly jitter?: number | undefined;
+}
+
+/** All that the trials of two configurations must share, if they are to share their trials. */
+export interface HeartbeatSetup extends HeartbeatExchange {
+  readonly interval: Ms;
+  readonly transport: Transport;
 }
 
 export function pickExchange({ roundTrip, jitter }: HeartbeatExchange): HeartbeatExchange {
@@ -67,11 +73,13 @@ export function formatHeartbeatRhythm(
   interval: string,
   oneWayNoun = 'heartbeat',
 ): string {
-  const rhythms = exchanges.map(
-    ({ roundTrip, jitter }) =>
-      `${roundTrip ? 'ping' : oneWayNoun} every ${interval}${jitter ? ` ±${formatPercent(jitter)}` : ''}`,
-  );
-  return formatList([...new Set(rhythms)], 'or');
+  const nouns = new Set(exchanges.map(({ roundTrip }) => (roundTrip ? 'ping' : oneWayNoun)));
+  const jitters = exchanges.map(({ jitter = 0 }) => jitter);
+  const most = Math.max(0, ...jitters);
+  const spread = jitters.every((jitter) => jitter === most)
+    ? ` ±${formatPercent(most)}`
+    : ` (up to ±${formatPercent(most)})`;
+  return `${formatList([...nouns], 'or')} every ${interval}${most > 0 ? spread : ''}`;
 }
 
 /** Returns the keys of `heartbeat` that a scenario file needs for this exchange. */

@@ -48,12 +48,16 @@ export interface TrialPlan {
   /** The protocol of this trial. Absent if each node simply sends to its observers. */
   readonly pattern?: PatternConfiguration;
   /**
-   * The position of the trial among those of its protocol or `interval`, counted from 0. Trials with the same
+   * The position of the trial among those of its protocol or `part`, counted from 0. Trials with the same
    * number have the same faults and random numbers.
    */
   readonly repetition?: number;
   /** Set if only the candidates with this `interval` take part. It is also the interval of `scenario`. */
   readonly interval?: Ms;
+  /** The index of the trial's part, if its scenario has `parts`. `scenario` is then that of the part. */
+  readonly part?: number;
+  /** The number of trials of all parts. Set with `part`, but not stored. */
+  readonly trialCount?: number;
   /** Set if `scenario`, `phases`, `end` and the faults are timed for this trial's configuration alone. */
   readonly hasOwnTimes?: true;
   /** Set if the links replay a recording: the spans that add nothing of it, and count no false positives. */

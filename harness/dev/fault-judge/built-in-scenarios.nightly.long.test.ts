@@ -49,7 +49,8 @@ describe.each([
     const written = texts.get(name);
     const text = { ...written, heartbeat: { ...written.heartbeat, transport } };
     const system = written.needs?.includes('detector') ? { interval: 1000, timeout: 4000 } : undefined;
-    if (system) text.detectors = ['fixed:timeout=5s'];
+    // Models would bring heartbeats that the text does not describe.
+    if (system || written.detectors?.includes('systems')) text.detectors = ['fixed:timeout=5s'];
     const flags = written.heartbeat?.pattern ? { trials: 1, patterns: ['push'] } : { trials: system ? 5 : 2 };
     const judgement = new FaultJudgement();
     for (const trial of await simulateScenarioText(text, flags))

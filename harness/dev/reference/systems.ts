@@ -10,7 +10,7 @@ export function renderSystemsPage(): string {
     'The built-in models of systems that rely on heartbeats, with their default timing.',
     'Use `system:<name>` wherever you can name a detector. `flatline explain system:<name>` lists the settings of a system. The [systems guide](../systems.md) shows how to run a real system.',
     renderBulletList([
-      'If a scenario sends heartbeats 20 times as often as the real system, flatline makes the durations in the model, such as its timeout, 20 times shorter. Other ratios scale likewise. With `--fault` and no `--interval`, nothing is scaled. Set `scale=1` to keep the original durations.',
+      'A model [brings its own heartbeats](running.md#models-in-a-run) to a run, and keeps its times unless you write `scale=`.',
       '*Tolerated pause* is the longest pause that never causes a false positive, and *worst detection* the longest time from a crash until the peer is suspected. Both assume that all earlier heartbeats were on time.',
       'A model that names a number of nodes has a variant for every size, such as `memberlist:100-nodes`.',
       'The [evidence](../evidence/models.md) says how each model was verified.',

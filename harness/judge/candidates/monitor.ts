@@ -1,5 +1,6 @@
 import type { Detector } from '../../base/detector.ts';
 import { type Link, linkName, type Ms, type Opinion } from '../../base/model/cluster.ts';
+import { getOwnTrialIndex } from '../../base/model/parts.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { getStreamName } from '../../base/stream-name.ts';
@@ -76,6 +77,7 @@ export class PeerMonitor {
  * Some detectors check their deadline only periodically. Returns the offset of those checks on one link, as a
  * fraction of the period. The offset is random, but derived from the seed.
  */
-export function derivePeriodicCheckPhase({ seed, scenario, trialIndex }: TrialPlan, link: Link): number {
-  return new Rng(seed, getStreamName(scenario), 'checks', trialIndex, linkName(link)).float();
+export function derivePeriodicCheckPhase(plan: TrialPlan, link: Link): number {
+  const { seed, scenario } = plan;
+  return new Rng(seed, getStreamName(scenario), 'checks', getOwnTrialIndex(plan), linkName(link)).float();
 }

@@ -209,13 +209,22 @@ async function selectCandidates(
   if (rows.length > 0) return rows;
 
   const where = 'flag --detector';
-  const intervals = candidates.flatMap((candidate) => candidate.interval ?? []);
-  if (intervals.length === 0) return resolveCandidatesByName([wanted], interval, where);
-  // A model needs no scaling if the run has trials at its interval.
-  const unscaled = await resolveCandidatesByName([wanted], interval, where, 'with-set-interval');
-  const hasTrials = unscaled.every((candidate) => intervals.includes(candidate.interval ?? interval));
-  const resolved = hasTrials ? unscaled : await resolveCandidatesByName([wanted], interval, where);
-  return resolved.map((candidate) => ({ ...candidate, interval: candidate.interval ?? interval }));
+  const unscaled = await resolveCandidatesByName([wanted], interval, where, {});
+  const findNeighbour = ({ interval: own = interval }: Candidate): Candidate | undefined =>
+    candidates.find((other) => (other.interval ?? interval) === own);
+  // A model is scaled to the heartbeats of the run, unless the run has trials at its interval.
+  const resolved = unscaled.every(findNeighbour)
+    ? unscaled
+    : await resolveCandidatesByName([wanted], interval, where);
+  return resolved.map((candidate) => {
+    const { interval: _, ...unplaced } = candidate;
+    const { interval: ofTrials, part } = findNeighbour(candidate) ?? {};
+    return {
+      ...unplaced,
+      ...(ofTrials !== undefined && { interval: ofTrials }),
+      ...(part !== undefined && { part }),
+    };
+  });
 }
 
 export function isCandidateNamed(candidate: Candidate, name: string | undefined): boolean {

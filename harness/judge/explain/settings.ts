@@ -1,12 +1,13 @@
 /** Describes the configuration that `explain` analyses, and the alternatives that it is compared with. */
 
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, WrittenParams } from '../../base/model/candidate.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import type { IncidentCause } from '../../base/result/incident.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import { resolveSettingName, type SettingValues, type System } from '../../catalogue/systems/model/define.ts';
+import { retriesContinuously, selectLeaseHolder } from '../../catalogue/systems/model/lease-holder.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { scaleModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
@@ -61,9 +62,9 @@ export async function describeCandidateToExplain(
   interval: Ms,
   systemFile?: string,
 ): Promise<ExplainedConfiguration> {
-  const { modelledSystem, writtenParams = {} } = candidate;
+  const { modelledSystem } = candidate;
   if (modelledSystem !== undefined)
-    return describeSystemRow(systemFile ?? modelledSystem, writtenParams, interval);
+    return describeSystemRow(systemFile ?? modelledSystem, candidate, interval);
   const definition = await loadDetector(candidate);
   const memory = definition.memory?.(candidate.params);
   return {
@@ -111,7 +112,7 @@ function listGenericRemedies(
  */
 async function describeSystemRow(
   nameOrFile: string,
-  settings: WrittenParams,
+  { writtenParams: settings = {}, holder, nodes, scale }: Candidate,
   interval: Ms,
 ): Promise<ExplainedConfiguration> {
   const { system } = await loadSystem(nameOrFile, process.cwd());
@@ -121,18 +122,19 @@ async function describeSystemRow(
   );
   const parsed = parseSystemSettingValues(system, Object.fromEntries(ofSystem));
   const currentValues = 'values' in parsed ? parsed.values : {};
+  const cluster = nodes === undefined ? undefined : { nodes };
+  const factor = scale ?? interval / system.model(currentValues, cluster).interval;
   const scaled: System = {
     ...system,
     model: (values) => {
-      const { holder: _, ...model } = system.model(values);
-      return {
-        ...model,
-        interval,
-        with: scaleModelParams(model, interval / model.interval) as typeof model.with,
-      };
+      const model = system.model(values, cluster);
+      // A run that scored the lease holder has its false positives.
+      const detector = (holder && selectLeaseHolder(model, retriesContinuously(model))) ?? model;
+      const params = scaleModelParams(detector, scale ?? interval / model.interval);
+      return { interval, use: detector.use, with: params as typeof model.with };
     },
   };
-  const factor = Number((interval / system.model(currentValues).interval).toPrecision(3));
+  const shown = Number(factor.toPrecision(3));
   const explained = await describeSystemToExplain(scaled, currentValues);
-  return factor === 1 ? explained : { ...explained, title: `${system.title} (all times × ${factor})` };
+  return shown === 1 ? explained : { ...explained, title: `${system.title} (all times × ${shown})` };
 }

@@ -82,12 +82,24 @@ test('where every setting is often wrong, the one with the fewest false positive
   expect(chosen(24)).toEqual(SEEDS.map(() => 'd'));
 });
 
+const OUTAGE = {
+  heartbeat: { interval: '50ms' },
+  phases: [
+    {
+      name: 'cut',
+      for: '10s',
+      faults: [{ fault: 'partition', from: 'senders', to: 'observers', at: '3.5s', for: '2.5s' }],
+    },
+    { name: 'crashes', for: '20s', faults: [{ fault: 'crash', node: 'senders' }] },
+  ],
+};
+
 test.each([
   // The longer timeout wins, because it outlasts most bursts of packet loss.
-  ['bursty-loss', '30m', 'fixed timeout=1s'],
+  ['bursty-loss', 'bursty-loss', '30m', 'fixed timeout=1s'],
   // Both timeouts are shorter than the outage and have the same false positives, so the faster timeout wins.
-  ['systems-outage', '30m', 'fixed timeout=300ms'],
-])('%s: false positives decide, also while the link is silent', async (scenario, simulate, best) => {
+  ['an outage', OUTAGE, '30m', 'fixed timeout=300ms'],
+])('%s: false positives decide, also while the link is silent', async (_, scenario, simulate, best) => {
   const detectors = ['fixed:timeout=300ms', 'fixed:timeout=1s'];
   const { json } = await run({ scenario, detectors, simulate });
   const { metrics } = json.scenarios[0]!.rows.find(({ label }) => label === best)!;

@@ -30,7 +30,7 @@ export class LinkTimelineCollector {
 
   /** Draws the trial if it is the first of its protocol. `getOpinions` is called only in that case. */
   add(trial: RecordedTrial, getOpinions: () => TrialPairOpinions): void {
-    const protocol = trial.plan.pattern?.label ?? trial.plan.interval;
+    const protocol = trial.plan.pattern?.label ?? trial.plan.part ?? trial.plan.interval;
     if (!this.#canDraw(trial) || this.#drawnProtocols.has(protocol)) return;
     const added = buildLinkTimelines(trial, getOpinions(), this.#planned.candidates);
     this.#pictures =

@@ -1,4 +1,5 @@
 /** Tracks a candidate's longest false positive, together with the heartbeats that preceded it. */
+import { getWrappedDetector } from '../../../detectors/wrappers/built-in.ts';
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
@@ -87,11 +88,26 @@ export class LongestFalsePositiveTally {
     }
   }
 
+  /** A holder gives up before its observer suspects it, unless it was paused. */
+  #findHolderThatGaveUp(
+    { met = [] }: ReplayablePeerHistory,
+    { at }: LongestFalsePositive,
+    lastArrival: Ms,
+  ): Candidate['holder'] {
+    const { holder } = this.#candidate;
+    const wasPaused = met.some(
+      ({ what, from, until }) => what === 'peer paused' && from < at && until > lastArrival,
+    );
+    return wasPaused && !holder?.isFinal ? undefined : holder;
+  }
+
   #incident(history: ReplayablePeerHistory, falsePositive: LongestFalsePositive, interval: Ms): Incident {
     if (history.isImplied)
       return buildFalsePositiveIncident(history, { deadlines: history.at }, falsePositive, interval);
     const row = history.at.findLastIndex((arrival) => arrival <= falsePositive.at);
-    const detector = this.#definition.create(this.#candidate.params, {
+    const ofHolder = this.#findHolderThatGaveUp(history, falsePositive, history.at[row] ?? 0);
+    const definition = ofHolder ? getWrappedDetector(ofHolder.detector) : this.#definition;
+    const detector = definition.create((ofHolder ?? this.#candidate).params, {
       interval,
       roundTrip: history.roundTrip,
       ...(history.phase !== undefined && { phase: history.phase }),

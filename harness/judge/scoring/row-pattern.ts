@@ -9,6 +9,7 @@ import type { Scenario } from '../../base/model/scenario.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';
+import { unique } from '../../base/stats/arrays.ts';
 import { collectSystemNotes } from './programs/system-notes.ts';
 
 /**
@@ -44,9 +45,26 @@ export function getRowHeartbeatInterval(scenario: ScenarioResult, row: RowLabel)
   return row.interval ?? findStoredPattern(scenario, row)?.interval ?? scenario.interval;
 }
 
-/** Whether the rows of a scenario without a protocol ran at different heartbeat intervals. */
-export function hasSeveralRowIntervals({ rows }: Pick<ScenarioResult, 'rows'>): boolean {
-  return new Set(rows.map(({ interval }) => interval)).size > 1;
+type StoredExchange = Pick<ScenarioResult, 'transport' | 'roundTrip' | 'jitter'>;
+
+/** Returns how the heartbeats of a row travelled. */
+export function getRowExchange(scenario: ScenarioResult, row: Pick<Row, 'exchange'>): StoredExchange {
+  return row.exchange ?? scenario;
+}
+
+/** Returns how the heartbeats of a scenario travelled, once for each row if the rows differ. */
+export function listExchanges(scenario: ScenarioResult): StoredExchange[] {
+  const ofRows = scenario.rows.flatMap(({ exchange }) => exchange ?? []);
+  return ofRows.length > 0 ? ofRows : [scenario];
+}
+
+export function listTransports(scenario: ScenarioResult): string[] {
+  return unique(listExchanges(scenario).map(({ transport }) => transport));
+}
+
+/** Whether the rows of a scenario without a protocol had different heartbeats. */
+export function haveRowsOwnHeartbeats({ rows }: Pick<ScenarioResult, 'rows'>): boolean {
+  return rows.some(({ exchange }) => exchange) || new Set(rows.map(({ interval }) => interval)).size > 1;
 }
 
 /** Returns the name of a row's pattern without its parameters, such as `push`. */

@@ -37,17 +37,19 @@ function formatPattern({ name, file, writtenParams = {} }: PatternConfiguration)
 
 /** Uses the parameters that the user wrote if they are enough, and otherwise all that are not defaults. */
 async function selectDetector(candidate: Candidate, interval: Ms): Promise<ParsedDetectors> {
-  const { detector, file, pattern, params, modelledSystem, writtenParams = {} } = candidate;
+  const { detector, file, pattern, params, modelledSystem, scale, writtenParams = {} } = candidate;
   const folder = process.cwd();
   if (isObjectDetector(file))
     return parseDetectorInputs([{ detector: getObjectDetector(file!), params }], folder);
 
   const use = file === undefined ? detector : toRelativePath(file);
   if (!pattern) {
-    const name = modelledSystem === undefined ? use : `${SYSTEM_MODEL_PREFIX}${modelledSystem}`;
-    const parsed = parseDetectorInputs([formatSpec(name, writtenParams)], folder);
-    const [resolved] = (await resolveCandidates(parsed.uses, interval, folder, undefined, 'of-same-system'))
-      .candidates;
+    if (modelledSystem !== undefined) {
+      const written = { ...writtenParams, ...(scale !== undefined && { scale: String(scale) }) };
+      return parseDetectorInputs([formatSpec(`${SYSTEM_MODEL_PREFIX}${modelledSystem}`, written)], folder);
+    }
+    const parsed = parseDetectorInputs([formatSpec(use, writtenParams)], folder);
+    const [resolved] = (await resolveCandidates(parsed.uses, interval, folder)).candidates;
     if (isDeepStrictEqual(resolved?.params, params)) return parsed;
   }
   const schema = (await loadDetector(candidate)).params;

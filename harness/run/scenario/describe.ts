@@ -38,7 +38,8 @@ export async function describeScenario(
     return { name, description: body.description, clusters: [], subject: 'cluster' };
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
-  const canRun = ({ refuses, maxNodes }: ClusterCapabilities): boolean =>
+  const canRun = ({ cluster, refuses, maxNodes }: ClusterCapabilities): boolean =>
+    (cluster === 'simulated' || !body.simulatedOnly) &&
     countScenarioNodes(scenario) <= maxNodes &&
     planTrials(scenario, scenario.seed, (capability) => refuses(capability, transport)).problems.length === 0;
   return {

@@ -173,6 +173,8 @@ const suitesSchema = z.record(
   z.strictObject({
     description: z.string(),
     scenarios: z.array(z.string()).min(1),
+    /** The cluster on which `--suite` runs, unless a flag or a project selects one. */
+    cluster: z.literal('simulated').optional(),
     /** The detectors, in the syntax of `-d` (default: each scenario's own detectors). */
     detectors: z.array(z.string()).min(1).optional(),
     /** The heartbeat intervals, in the syntax of `--interval` (default: each scenario's own interval). */

@@ -1,4 +1,5 @@
 /** The forms in which a scenario reaches the loader. */
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ParsedSourceFile } from '../../base/util/source-file.ts';
 import type { ScenarioInput } from './schema.ts';
 
@@ -19,6 +20,8 @@ export interface ScenarioFromFlags {
   readonly sampleArgs?: readonly string[];
   /** What flatline chose where the flags were silent, or could not be followed exactly. */
   readonly notices: readonly string[];
+  /** Returns the same faults in a trial whose length suits another heartbeat interval. */
+  timeFor(interval: Ms): ScenarioFromFlags;
 }
 
 export function isFromFlags(given: GivenScenario): given is ScenarioFromFlags {

@@ -5,7 +5,7 @@ import { HOUR } from '../../base/util/units.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
-import { listBuiltInScenarios } from './find.ts';
+import { findSuite, listBuiltInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';
 import { parseScenario } from './parse.ts';
 import { findScaleFactor } from './scale-times.ts';
@@ -15,13 +15,16 @@ const INTERVALS = [100, 1000, 30_000];
 const LARGE = ['crash-of-100', 'crash-of-1000', 'crash-of-10000'];
 /** The protocols of `equal-traffic` set their own intervals, and `chaos` draws its faults from the interval. */
 const UNSCALED = ['equal-traffic', 'chaos'];
+/** Their faults last equally long for every model, whatever its interval. */
+const OF_MODELS = (await findSuite('systems')).scenarios;
 /** These are written for 1 s, with a fault that is meant to last under 3.5 intervals. */
 const BRIEF_AT_ONE_SECOND = ['lossy-mesh', 'rolling-restart'];
 
 const library = [];
 for (const name of await listBuiltInScenarios()) {
   const { body, relative } = await parseScenario(name);
-  if (relative.length === 0 && !UNSCALED.includes(name)) library.push({ name, body });
+  if (relative.length === 0 && !UNSCALED.includes(name) && !OF_MODELS.includes(name))
+    library.push({ name, body });
 }
 
 /** Every peer is watched directly, with a timeout of 3.5 intervals. */

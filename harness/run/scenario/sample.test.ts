@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { parseThresholdFlag } from '../../app/cli/threshold-flag.ts';
 import { parseRate } from '../../base/util/rate.ts';
 import { planFleet } from '../../dev/testing/fleets.ts';
-import { buildScaledModelWarnings } from '../../judge/scoring/scaled-models.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 import type { ScenarioOverrides } from './overrides.ts';
@@ -54,18 +53,9 @@ test.each([
   expect((await planFleet({ nodes: 1000, fault: ['loss:1%'] }, { imposed })).clusterLinks).toBe(links);
 });
 
-test.each([
-  [16, 0],
-  [17, 1],
-])(
-  'the model of sixteen Corosync nodes with %i peers gets %i warnings about its size',
-  async (nodes, count) => {
-    const planned = await planFleet({
-      nodes,
-      interval: [2880],
-      fault: ['loss:1%'],
-      detector: ['system:corosync:16-nodes'],
-    });
-    expect(buildScaledModelWarnings(planned)).toHaveLength(count);
-  },
-);
+test('the model of sixteen Corosync nodes runs with 16 peers, and is refused with 17', async () => {
+  const plan = (nodes) =>
+    planFleet({ nodes, interval: undefined, detector: ['system:corosync:16-nodes:scale=1'] });
+  expect((await plan(16)).candidates).toHaveLength(1);
+  await expect(plan(17)).rejects.toThrow('holds for up to 16 peers');
+});

@@ -50,7 +50,7 @@ export async function countMissingWarmupHeartbeats(
       missing = Math.max(missing, settled - heard);
     }
   }
-  const longest = findMax(request.models?.intervals ?? intervals);
+  const longest = findMax(intervals);
   const phases = planOf(0).end - scenario.warmup;
   const room = Math.floor((MAX_TRIAL_MS - phases) / longest - writtenHeartbeats);
   return Math.max(0, Math.min(missing, room));

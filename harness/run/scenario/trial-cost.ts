@@ -14,7 +14,7 @@ export function estimateTrialCostInHeartbeats({ links, end, scenario, faultEvent
   return (links.length * end) / scenario.heartbeat.interval + overhead;
 }
 
-/** Protocols, systems, and models with an interval of their own take turns in the trials. */
+/** Protocols and real systems take turns in the trials. */
 export function countTurns({ candidates }: PlannedScenario): number {
-  return new Set(candidates.map(({ pattern, interval }) => pattern?.label ?? interval)).size;
+  return new Set(candidates.map(({ pattern }) => pattern?.label)).size;
 }

@@ -4,6 +4,7 @@ import { formatHeartbeatRhythm } from '../../../harness/base/model/exchange.ts';
 import { getReportedOrigin } from '../../../harness/base/model/scenario-identity.ts';
 import { unique } from '../../../harness/base/stats/arrays.ts';
 import { formatList, pluralize } from '../../../harness/base/util/text.ts';
+import { listExchanges } from '../../../harness/judge/scoring/row-pattern.ts';
 import { isLiveRepeat } from '../../../harness/judge/scoring/summary.ts';
 import { formatIntervalsInUse } from '../../heartbeat-setup.ts';
 import { formatObservedLinkTime } from '../../quantities.ts';
@@ -24,7 +25,7 @@ export function describeRunScope({ result, groups, mainGroups }: RunPageContext)
   return [
     distinct.length === 1 ? distinct[0]!.name : pluralize(distinct.length, 'scenario'),
     origins.length > 0 && formatList(origins),
-    intervals !== undefined && formatHeartbeatRhythm(measured, intervals),
+    intervals !== undefined && formatHeartbeatRhythm(measured.flatMap(listExchanges), intervals),
     isObserved && formatObservedLinkTime(group.observedTime, group.rateUnit),
   ]
     .filter(Boolean)

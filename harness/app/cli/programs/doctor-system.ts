@@ -45,7 +45,7 @@ export async function checkSystemPrerequisites(terminal: Terminal, request: Syst
   if (!system.run)
     throw new FlatlineError('unsupported', `flatline cannot start ${system.title}`, {
       where: 'flag --system',
-      fix: `use its model instead: flatline run crash -d system:${name}\nTo start the real system, write a system definition: see ${docsPagePath('custom-systems.md')}`,
+      fix: `use its model instead: flatline run systems-crash --simulate -d system:${name}\nTo start the real system, write a system definition: see ${docsPagePath('custom-systems.md')}`,
     });
   const statuses: ProgramStatus[] = [];
   for (const wanted of listRequiredPrograms(system, spec.version)) {

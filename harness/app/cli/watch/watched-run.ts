@@ -1,6 +1,7 @@
 /** Tracks the state that `flatline run --watch` shows: all running trials, or the last finished trial. */
 
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import { listParts } from '../../../base/model/parts.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { TrialProgressInfo } from '../../../base/progress.ts';
@@ -16,6 +17,8 @@ import {
 import { LiveClock } from '../../../trace/live-clock.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
 import { describeActiveFault } from '../fault-now.ts';
+
+type SettingsByPart = readonly (WatchedConfigurations | undefined)[];
 
 interface WatchedTrial {
   readonly name: TrialProgressInfo;
@@ -43,13 +46,13 @@ const HISTORY_WINDOW_MS = 100_000 * HOUR;
 export class LiveRunViewModel {
   readonly #startedAt = Date.now();
   readonly #clock = LiveClock.fromNow();
-  readonly #settings: ReadonlyMap<PlannedScenario, WatchedConfigurations>;
+  readonly #settings: ReadonlyMap<PlannedScenario, SettingsByPart>;
   readonly #history = new WatchEventHistory(HISTORY_WINDOW_MS);
   /** The running trials, or the last finished trial if none is running. */
   #trials: WatchedTrial[] = [];
   #folder = '';
 
-  private constructor(settings: ReadonlyMap<PlannedScenario, WatchedConfigurations>) {
+  private constructor(settings: ReadonlyMap<PlannedScenario, SettingsByPart>) {
     this.#settings = settings;
   }
 
@@ -58,13 +61,14 @@ export class LiveRunViewModel {
    * scenarios cannot be watched.
    */
   static async of(scenarios: readonly PlannedScenario[]): Promise<LiveRunViewModel> {
-    const settings = new Map<PlannedScenario, WatchedConfigurations>();
+    const settings = new Map<PlannedScenario, SettingsByPart>();
     for (const planned of scenarios.filter(({ cluster }) => cluster === 'live')) {
-      const watchedSettings = await loadRunConfigurations(
-        planned.candidates,
-        planned.scenario.heartbeat.interval,
+      const byPart = await Promise.all(
+        listParts(planned).map(({ candidates, scenario }) =>
+          loadRunConfigurations(candidates, scenario.heartbeat.interval),
+        ),
       );
-      if (watchedSettings) settings.set(planned, watchedSettings);
+      if (byPart.some(Boolean)) settings.set(planned, byPart);
     }
     return new LiveRunViewModel(settings);
   }
@@ -79,7 +83,8 @@ export class LiveRunViewModel {
 
   /** Starts tracking a trial, and returns whether the trial can be watched. */
   begin(name: TrialProgressInfo): boolean {
-    const [planned, settings] = [...this.#settings].find(([{ title }]) => title === name.scenario) ?? [];
+    const [planned, byPart] = [...this.#settings].find(([{ title }]) => title === name.scenario) ?? [];
+    const settings = byPart?.[planned!.planOf(name.trialIndex).part ?? 0];
     if (!planned || !settings) return false;
     const start = this.#clock.now();
     const trial: WatchedTrial = {

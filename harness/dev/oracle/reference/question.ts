@@ -42,10 +42,6 @@ export const FIXED_TIMEOUT_MODELS: Readonly<
   // heartbeat.interval.ms and session.timeout.ms
   'system:kafka': { interval: 3000, timeout: 45_000 },
   'system:kafka:2.8': { interval: 3000, timeout: 10_000 },
-  // heartbeat.interval and heartbeat.timeout
-  'system:flink': { interval: 10_000, timeout: 50_000 },
-  // repl-ping-replica-period and repl-timeout
-  'system:redis': { interval: 10_000, timeout: 60_000 },
   // timers bgp 3 9
   'system:frr:bgp-datacenter': { interval: 3000, timeout: 9000 },
   // RFC 5798: three advertisement intervals, plus (256 − priority) / 256 of one, at priority 100

@@ -304,7 +304,9 @@ async function resolveRealSystem(
     ...common,
     warnings: [...common.warnings, ...slips.map((slip) => `warning: ${basename(file!)}: ${slip}`)],
     realSystem,
-    model: hasModel(system) ? await buildModelCandidate(pattern, writtenParams, folder) : undefined,
+    model: hasModel(system)
+      ? await buildModelCandidate(pattern, writtenParams, folder, run.members)
+      : undefined,
     members: run.members,
     slowest,
   };
@@ -341,15 +343,19 @@ async function buildModelCandidate(
   { label, name, file, heartbeat }: ClusterSystemConfiguration,
   settings: WrittenParams,
   folder: string,
+  nodes: number,
 ): Promise<Candidate & { readonly pattern: ModelConfiguration }> {
   const use = file ?? name;
   const spec = { use: `${SYSTEM_MODEL_PREFIX}${use}`, with: { scale: 1, ...settings }, grid: {} };
-  const { candidates, problems } = await resolveCandidates([spec], heartbeat.interval, folder);
+  const { candidates, problems } = await resolveCandidates([spec], heartbeat.interval, folder, undefined, {
+    nodes,
+    isIntervalChosen: true,
+  });
   if (problems.length > 0)
     throw new FlatlineError('invalid-value', formatProblemList(problems.map(({ message }) => message)), {
       where: 'flag --system',
     });
-  const [candidate] = candidates as [Candidate];
+  const { scale: _, exchange: __, ...candidate } = candidates[0]!;
   const params = (await loadPattern({ name: 'push' })).params.parse({}) as ModelConfiguration['params'];
   return {
     ...candidate,

@@ -5,6 +5,7 @@
  */
 
 import type { Ms } from '../../../base/model/cluster.ts';
+import { getOwnTrialIndex } from '../../../base/model/parts.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { sumBy, upperBound } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
@@ -37,7 +38,7 @@ export interface AssumedCrash {
 
 /** Returns the times of the assumed crashes on each link of a trial. They are the same for all detectors. */
 export function drawTrialCrashTimes(plan: TrialPlan, views: readonly PairScoringContext[]): Ms[][] {
-  if (plan.trialIndex >= MAX_TRIALS) return views.map(() => []);
+  if (getOwnTrialIndex(plan) >= MAX_TRIALS) return views.map(() => []);
   const count = Math.max(MIN_CRASHES_PER_TRIAL, CRASHES_PER_RUN / plan.scenario.trials);
   const observedTime = sumBy(views, ({ time }) => totalSpanDuration(time!.observedTime));
   const random = new Rng(plan.seed, plan.repetition ?? plan.trialIndex, 'assumed crashes');

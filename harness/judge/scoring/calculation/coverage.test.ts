@@ -48,7 +48,7 @@ test.each<ScenarioFlags>([
   { fault: ['pause:for=2s,every=1h', 'stall:for=2s,every=1h'] },
   { detector: ['phi'] },
   { detector: ['fixed:timeout=105s,check=10s'] },
-  { detector: ['system:kafka'] },
+  { detector: ['system:kubernetes:scale=1'] },
 ])('does not cover %j', async (flags) => {
   const planned = await planFleet({ ...flags, nodes: 2 });
   expect(prepareRateCalculation(planned, planned.candidates[0]!).kind).toBe('uncovered');

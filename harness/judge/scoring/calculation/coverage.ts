@@ -1,7 +1,9 @@
 /** Decides for which configurations of a planned scenario the false-positive rate is calculated. */
+
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Threshold } from '../../../base/model/checks.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
+import { getOwnScenario } from '../../../base/model/parts.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import { getRandomFaultGap, type Scenario } from '../../../base/model/scenario.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
@@ -30,7 +32,7 @@ const getLinksByInterval = memoizeWeak((_: Scenario) => new Map<Ms, LinkModel | 
  * Returns the inputs for calculating a configuration's false-positive rate, or why it cannot be calculated.
  */
 export function prepareRateCalculation(
-  { scenario, cluster, candidates, sweep, isTimedForDetector }: RateCalculationInput,
+  { scenario: shared, cluster, candidates, sweep, isTimedForDetector }: RateCalculationInput,
   candidate: Candidate,
 ): CalculableTimeout | UncalculableCase {
   // A scenario whose times follow its detector's timeout is not calculated. It describes no network, and its
@@ -38,11 +40,13 @@ export function prepareRateCalculation(
   if (isTimedForDetector) return { kind: 'uncovered', subject: 'a scenario that is timed for its detector' };
   const subject = cluster === 'simulated' ? findUncoveredSetting(candidate) : 'a live run';
   if (subject !== undefined) return { kind: 'uncovered', subject };
-  const { interval = scenario.heartbeat.interval } = candidate;
+  const scenario = getOwnScenario(shared, candidate);
+  const { interval } = scenario.heartbeat;
+  const sharingFaults = candidates.filter(({ part }) => part === candidate.part);
   const intervals = [
     interval,
     ...(sweep?.intervals ?? []),
-    ...candidates.map((other) => other.interval ?? 0),
+    ...sharingFaults.map((other) => other.interval ?? 0),
   ];
   const links = getLinksByInterval(scenario);
   const link =
@@ -59,8 +63,10 @@ function findUncoveredSetting({
   pattern,
   params,
   scaledFrom,
+  holder,
 }: Candidate): string | undefined {
   if (detector !== 'fixed' || file !== undefined || pattern) return 'any detector but a fixed timeout';
+  if (holder) return 'the holder of a lease';
   if (scaledFrom !== undefined) return 'a model that is scaled to another interval';
   const wrapper = Object.keys(params).find((name) => name !== 'timeout' && params[name] !== undefined);
   return wrapper && `a timeout with \`${wrapper}\``;

@@ -66,7 +66,7 @@ test.each([
 });
 
 test('rows that differ only in their margin share a curve, which changes no row', async () => {
-  const specs = ['fixed:12s|17s', 'phi:threshold=3|8,window=50|100', 'system:kafka'];
+  const specs = ['fixed:12s|17s', 'phi:threshold=3|8,window=50|100', 'system:keepalived'];
   const { curves, ...rest } = await simulate(specs);
   expect(curves.map(({ rows }) => rows.length)).toEqual([2, 2, 2]);
   expect(rest).toEqual({ ...(await simulate(specs, ROUGH, {})), hasCurves: true });

@@ -2,6 +2,7 @@
 
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
+import { hasHeartbeatsOf } from '../../../base/model/parts.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { MarginCurve } from '../../../base/result/curves.ts';
 import { importSeparateInstance } from '../../../base/util/modules.ts';
@@ -66,7 +67,7 @@ export class MarginCurveMeasurer {
     const samples = new Map<number, TrialSample>();
     return this.#plans.map((plan, i) => {
       const tally = new CurveTally();
-      if (plan.kind === 'none' || plan.rows[0]!.interval !== trial.plan.interval) return tally.parts;
+      if (plan.kind === 'none' || !hasHeartbeatsOf(trial.plan, plan.rows[0]!)) return tally.parts;
       const { maxHeartbeats } = plan;
       if (!samples.has(maxHeartbeats))
         samples.set(maxHeartbeats, sampleTrial(trial, pairs, scope, this.#request, maxHeartbeats));

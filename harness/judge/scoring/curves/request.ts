@@ -56,7 +56,7 @@ export function buildCurveRequest({
   const intervalCount = new Set(candidates.map((candidate) => candidate.interval)).size;
   return {
     interval,
-    trials: scenario.trials / intervalCount,
+    trials: scenario.parts?.[0]?.trials ?? scenario.trials / intervalCount,
     heartbeatsPerTrial: (links.length * end) / interval,
     hasClockFaults: faultEvents.some(({ effect }) => changesClock(effect) || getWallClockStep(effect)),
     isFitted: fit !== undefined,

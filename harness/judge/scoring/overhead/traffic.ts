@@ -3,6 +3,7 @@
  * sending nodes.
  */
 
+import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Traffic } from '../../../base/result/row.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import { sum, sumBy } from '../../../base/stats/arrays.ts';
@@ -129,17 +130,24 @@ const emptyTrafficTotals = () => ({
  * `ClusterEvidence`.
  */
 export class TrafficTally extends CompositeTally<ReturnType<typeof emptyTrafficTotals>> {
-  constructor() {
+  readonly #areDatagrams: boolean;
+
+  /** The model of a system whose lost heartbeats never arrive is priced as UDP, not as a connection for each. */
+  constructor({ exchange }: Pick<Candidate, 'exchange'> = {}) {
     super(emptyTrafficTotals());
+    this.#areDatagrams = exchange?.transport === 'oneshot';
   }
 
   add(trial: RecordedTrial): void {
     if (trial.plan.pattern !== undefined) return;
     const { all } = this;
+    const areDatagrams = this.#areDatagrams && trial.plan.scenario.heartbeat.transport === 'oneshot';
     for (const { messages, bytes, wireBytes = 0 } of Object.values(getTrialTraffic(trial))) {
       all.messages += messages;
       all.bytes += bytes;
-      all.wireBytes += wireBytes;
+      all.wireBytes += areDatagrams
+        ? Math.round(messages * computeWireCost('datagram', bytes / (messages || 1)).bytes)
+        : wireBytes;
     }
     const linksBySender = Map.groupBy(trial.plan.links, ({ from }) => from);
     for (const { id, lives } of trial.nodes) {

@@ -4,10 +4,12 @@ import { type DetectorDefinition, dropFamilyIfWrapped } from '../../../base/dete
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
+import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../../base/util/params.ts';
 import { formatDetectorFlagProblem, type ValidationProblem } from '../../../base/util/problems.ts';
 import { formatProblemList } from '../../../base/util/text.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
+import { formatConfigurationLabel } from '../../../judge/candidates/label.ts';
 import {
   type CandidateSpec,
   expandDetectorPreset,
@@ -27,7 +29,6 @@ import {
   resolveCandidates,
 } from '../../../judge/candidates/resolve.ts';
 import { assignBareValues } from '../../../judge/candidates/shorthands.ts';
-import { warnOfOverriddenIntervals } from '../../../judge/scoring/scaled-models.ts';
 import type { ReplayPoolOptions } from '../../../judge/tuning/pool-options.ts';
 import type {
   DetectorConfigurationToReplay,
@@ -99,7 +100,7 @@ export async function buildExactReplayTasks(
   );
 }
 
-/** Returns a sentence for each model whose settings give it another heartbeat interval than the replay has. */
+/** Returns a sentence for each model with written settings that the replay scales to its heartbeat interval. */
 export async function listModelIntervalCaveats(
   { detectors, from, folder }: Pick<DetectorReplayRequest, 'detectors' | 'from' | 'folder'>,
   interval: Ms,
@@ -108,9 +109,12 @@ export async function listModelIntervalCaveats(
     .map(({ use }) => use)
     .filter(({ use }) => use.startsWith(SYSTEM_MODEL_PREFIX));
   const { candidates } = await resolveCandidates(models, interval, folder);
-  const getAdvice = (own: string): string => `Replay heartbeats that are ${own} apart, or use --system`;
-  const warnings = warnOfOverriddenIntervals(candidates, interval, getAdvice);
-  return warnings.map(({ message, advice }) => `${message}. ${advice}.`);
+  return candidates.flatMap(({ modelledSystem, writtenParams = {}, scaledFrom }) => {
+    if (scaledFrom === undefined || Object.keys(writtenParams).length === 0) return [];
+    const model = formatConfigurationLabel(`${SYSTEM_MODEL_PREFIX}${modelledSystem}`, writtenParams);
+    const own = formatDurationExact(scaledFrom);
+    return `${model} sends a heartbeat every ${own}, but ran with one every ${formatDurationExact(interval)}, so its results are not those of these settings. Replay heartbeats that are ${own} apart, or use --system.`;
+  });
 }
 
 async function collectOrThrow<T>(

@@ -20,14 +20,11 @@ import type { PushNodeConfig } from './messages.ts';
 import { RoundTripEndpoint } from './round-trip.ts';
 import { createFrameSender, type FrameSender } from './transport.ts';
 
-export async function loadLiveDetectors({
-  candidates,
-  interval,
-}: PushNodeConfig): Promise<LoadedCandidate[]> {
+export async function loadLiveDetectors({ candidates, part }: PushNodeConfig): Promise<LoadedCandidate[]> {
   // A node that only sends starts in a third of the time if it skips the import below.
   if (candidates.length === 0) return [];
   const { loadDetector } = await import('../../../judge/candidates/load.ts');
-  const isInTrial = (candidate: Candidate): boolean => (candidate.interval ?? interval) === interval;
+  const isInTrial = (candidate: Candidate): boolean => candidate.part === part;
   return Promise.all(
     candidates.map(async (candidate) => ({
       candidate,

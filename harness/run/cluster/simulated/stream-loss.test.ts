@@ -83,7 +83,7 @@ test.each([
   ['simulated', 'stream', 1, 'retransmitted'],
   ['live', 'stream', 0.02, 'retransmitted (live, a delay stands in for the lost packet)'],
 ])('a report says what became of lost heartbeats: %s, %s, %f', (cluster, transport, rate, fate) => {
-  expect(describeLostHeartbeats([{ cluster, transport, faults: [{ fault: 'loss', rate }] }])).toEqual([
-    `Lost heartbeats were ${fate}.`,
-  ]);
+  expect(
+    describeLostHeartbeats([{ cluster, transport, rows: [], faults: [{ fault: 'loss', rate }] }]),
+  ).toEqual([`Lost heartbeats were ${fate}.`]);
 });

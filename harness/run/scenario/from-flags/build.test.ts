@@ -120,8 +120,10 @@ test('all built-in models keep their own intervals in one run, beside a detector
   expect(intervals).toMatchObject({ fixed: 1000, 'system:frr': 262.5, 'system:grpc': 7_200_000 });
 });
 
-test('a live run scales a model that would take hours, and says so', async () => {
-  const { candidates, notices } = await planModels(['system:nats'], 'live');
-  expect(candidates).toMatchObject([{ scaledFrom: 120_000 }]);
-  expect(notices).toEqual([expect.stringContaining('--simulate keeps their real timeouts')]);
+test('a live run refuses a model that would take hours, and names its scale', async () => {
+  const { details } = await planModels(['system:grpc:Time=250s'], 'live').catch((error) => error);
+  expect(details).toMatchObject({ code: 'conflicting-options' });
+  expect(details.fix).toContain('system:grpc:Time=250s,scale=0.001');
+  const { candidates } = await planModels(['system:grpc:Time=250s,scale=0.001'], 'live');
+  expect(candidates).toMatchObject([{ interval: 250 }]);
 });

@@ -1,7 +1,7 @@
 /** Writes the scenario that flags describe as a file that gives the same results. */
 import { resolve } from 'node:path';
 import { Document, isCollection, isMap, isScalar, visit } from 'yaml';
-import { SYSTEM_MODEL_PREFIX } from '../../../judge/candidates/lineups.ts';
+import { namesModels, SYSTEM_MODEL_PREFIX } from '../../../judge/candidates/lineups.ts';
 import { splitSpec } from '../../../judge/candidates/parse.ts';
 import { isFilePath } from '../../../judge/candidates/resolve.ts';
 import { SAVED_SCENARIO_FILE } from '../../../trace/run-folder.ts';
@@ -25,8 +25,8 @@ export function formatScenarioFromFlags(
     if (isScalar(fault)) fault.value = withAbsolutePath(String(fault.value));
     node.flow = fault !== undefined || !node.items.some(({ value }) => isCollection(value));
   });
-  // Without the flag, the model of a system may run at an interval of its own.
-  const hasModels = detectors?.uses.some(({ use }) => use.startsWith(SYSTEM_MODEL_PREFIX));
+  // Without the flag, a model with `scale` would run at an interval of its own.
+  const hasModels = detectors?.uses.some(namesModels);
   const flags = {
     ...others,
     simulate,

@@ -1,0 +1,3 @@
+import { defineModelFigureTests } from '../testing/across-tiers/model-figures.ts';
+
+defineModelFigureTests('long');

@@ -1,0 +1,40 @@
+/**
+ * Gives the model of a system the tolerated pause that its description guarantees. A run meets only a few phases
+ * of a periodic check, so its deadlines alone would promise more.
+ */
+import { getWrappedDetector } from '../../../detectors/wrappers/built-in.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import { type DelayDistribution, delayAt } from '../../base/stats/delays.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import { replaySuspicionSpans } from '../candidates/fresh.ts';
+import { LinkDeadlines, SampledDeadlines } from '../candidates/link-deadlines.ts';
+import { createLinkDetectorFactory } from '../candidates/opinions.ts';
+import type { ObserverPeerPair } from './pairs.ts';
+
+/**
+ * Returns the earliest deadlines that a pause could meet after some heartbeats.
+ * @param drawn the deadlines that the candidate's detector had after these `rows`
+ */
+export function findPauseDeadlines(
+  candidate: Candidate,
+  trial: RecordedTrial,
+  { observation, fresh }: ObserverPeerPair,
+  rows: readonly number[],
+  drawn: readonly Ms[],
+): readonly Ms[] {
+  const { modelledSystem, holder } = candidate;
+  if (modelledSystem === undefined) return drawn;
+  // A paused holder loses its lease only to the observer, unless it cannot renew an expired one.
+  const { detector, params } = holder?.isFinal ? holder : candidate;
+  const { check, randomDelay, ...others } = params;
+  if (params === candidate.params && !check && !randomDelay) return drawn;
+
+  const { link, until } = observation;
+  const create = createLinkDetectorFactory(trial, link, getWrappedDetector(detector), others);
+  const sampled = new SampledDeadlines(rows);
+  const end = Math.min(trial.end.end, until);
+  replaySuspicionSpans(link, fresh, create, end, undefined, new LinkDeadlines([sampled]));
+  const shortestDelay = randomDelay ? delayAt(randomDelay as DelayDistribution, 0) : 0;
+  return drawn.map((deadline, i) => Math.min(deadline, sampled.values[i]! + shortestDelay));
+}

@@ -1,0 +1,161 @@
+import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { canSkipScenario } from '../../app/config/select.ts';
+import { getOwnScenario } from '../../base/model/parts.ts';
+import { buildAllTrialPlans } from '../../base/model/trial-plan.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { CAPABILITIES_BY_CLUSTER } from '../cluster/capabilities.ts';
+import { buildScenarioFromFlags } from './from-flags/build.ts';
+import { loadScenario } from './load.ts';
+
+const FILE = fileURLToPath(new URL('../../dev/testing/subjects/declared-system.ts', import.meta.url));
+const MODEL = `system:./${relative('.', FILE)}`;
+
+const SCENARIO = {
+  name: 'test',
+  duration: '60s',
+  trials: 2,
+  faults: [
+    { fault: 'pause', node: 'n1', every: { mean: '10s' }, for: '1s' },
+    { fault: 'crash', node: 'n2', at: '5s', for: '3s' },
+  ],
+};
+
+function load(specs, { scenario = SCENARIO, cluster = 'simulated', ...overrides } = {}) {
+  const detectors = parseDetectorInputs(specs, '.');
+  return loadScenario(scenario, CAPABILITIES_BY_CLUSTER[cluster], { detectors, ...overrides });
+}
+
+async function loadFlags(detector, flags, overrides) {
+  const scenario = await buildScenarioFromFlags({ ...flags, detector }, 'simulated');
+  return load(detector, { scenario, ...overrides });
+}
+
+function listHeartbeats({ candidates, scenario }) {
+  return candidates.map((candidate) => {
+    const { pattern: _, bytes: __, ...heartbeat } = getOwnScenario(scenario, candidate).heartbeat;
+    return heartbeat;
+  });
+}
+
+const STREAM = { interval: 2000, transport: 'stream' };
+
+test.each([
+  ['a file', (specs) => load(specs), 100],
+  ['a built-in scenario', (specs) => load(specs, { scenario: 'crash' }), 100],
+  ['a live run', (specs) => load(specs, { cluster: 'live' }), 100],
+  ['a search', (specs) => load(specs, { scenario: 'chaos', trials: 2 }), 100],
+  ['--interval', (specs) => load(specs, { interval: [500] }), 500],
+  ['--fault', (specs) => loadFlags(specs, { fault: ['loss:1%'] }), 1000],
+])('models bring their heartbeats to %s, and other detectors keep theirs', async (_, plan, interval) => {
+  const planned = await plan([MODEL, 'phi', `${MODEL}:jitter=20`, `${MODEL}:pings=1`]);
+  expect(listHeartbeats(planned)).toEqual([
+    STREAM,
+    { interval, transport: 'oneshot' },
+    { ...STREAM, jitter: 0.2 },
+    { ...STREAM, roundTrip: true },
+  ]);
+  const firstPlans = [0, 1, 2, 3].map(planned.planOf);
+  expect(firstPlans.map(({ scenario }) => scenario.heartbeat.jitter)).toEqual([
+    undefined,
+    undefined,
+    0.2,
+    undefined,
+  ]);
+});
+
+test('models with the same heartbeats share their trials', async () => {
+  const { trials, scenario } = await load([`${MODEL}:timeout=5s|9s`]);
+  expect([trials.length, scenario.parts]).toEqual([2, undefined]);
+});
+
+test.each([
+  ['a file', (specs) => load(specs)],
+  ['a scenario that grows with the interval', (specs) => load(specs, { scenario: 'crash' })],
+  ['--fault for a fixed time', (specs) => loadFlags(specs, { fault: ['loss:1%'] }, { observe: 7_200_000 })],
+])('in %s, a model has the trials that it would have alone', async (_, plan) => {
+  const specs = [`${MODEL}:interval=200ms`, `${MODEL}:interval=5s`];
+  const together = buildAllTrialPlans(await plan(specs));
+  const pickTimes = ({ nodes, phases, faultEvents, end }) => ({ nodes, phases, faultEvents, end });
+  for (const [part, spec] of specs.entries()) {
+    const alone = buildAllTrialPlans(await plan([spec]));
+    expect(together.filter((trial) => trial.part === part).map(pickTimes)).toEqual(alone.map(pickTimes));
+  }
+  expect(together[0].end).toBeLessThan(together[1].end);
+});
+
+test('a fault from flags has the same period at every interval', async () => {
+  const { scenario } = await loadFlags([`${MODEL}:interval=1s|1m`], { fault: ['pause:for=1s'] });
+  expect(scenario.parts.map(({ background }) => background[0].every)).toEqual([1_800_000, 1_800_000]);
+});
+
+test('a transport that the user wrote overrides that of a model', async () => {
+  const inFile = await load([MODEL], { scenario: { ...SCENARIO, heartbeat: { transport: 'oneshot' } } });
+  const byFlag = await loadFlags([MODEL], { transport: 'oneshot' });
+  expect([inFile, byFlag].flatMap(listHeartbeats)).toEqual(
+    Array(2).fill({ ...STREAM, transport: 'oneshot' }),
+  );
+});
+
+test('a model that declares no transport gets that of the scenario', async () => {
+  const folder = createTestFolder();
+  const model = "model: () => ({ interval: 300, use: 'fixed', with: { timeout: 900 } })";
+  writeTestFiles(folder, { 'plain.mjs': `export default { settings: {}, ${model} };` });
+  const loadIn = (scenario) => load([`system:${folder}/plain.mjs`], { scenario });
+  expect(listHeartbeats(await loadIn('crash'))).toEqual([{ interval: 300, transport: 'oneshot' }]);
+  expect(listHeartbeats(await loadIn('partition-drop'))).toEqual([{ interval: 300, transport: 'stream' }]);
+});
+
+test.each([
+  ['`scale`', ':scale=0.1', {}, 200, 1500],
+  ['`scale` at a chosen interval', ':scale=0.1', { interval: [50] }, 50, 1500],
+  ['`scaleModels`', '', { scenario: { ...SCENARIO, scaleModels: true } }, 100, 750],
+])('%s scales a model, with its lease holder', async (_, scale, overrides, interval, timeout) => {
+  const planned = await load([`${MODEL}:deadline=7500ms${scale.replace(':', ',')}`], overrides);
+  expect(listHeartbeats(planned)).toEqual([{ interval, transport: 'stream' }]);
+  expect(planned.candidates).toMatchObject([
+    { params: { timeout }, holder: { params: { timeout: timeout / 2 } } },
+  ]);
+});
+
+test('in a sweep, a model runs only at its own interval', async () => {
+  const loadStep = (currentInterval) => load(['phi', MODEL], { interval: [1000, 2000], currentInterval });
+  expect(listHeartbeats(await loadStep(1000))).toEqual([{ interval: 1000, transport: 'oneshot' }]);
+  expect(listHeartbeats(await loadStep(2000))).toEqual([{ interval: 2000, transport: 'oneshot' }, STREAM]);
+});
+
+test.each([
+  ['a sweep without its interval', '2s', { interval: [100, 200] }, 0.05],
+  ['an --interval that nothing else uses', '2s', { interval: [500] }, 0.25],
+  ['a protocol', '2s', { patterns: ['push'] }, 0.05],
+  ['a live trial of hours', '250s', { cluster: 'live' }, 0.001],
+  ['a trial of over a day', '10000s', {}, 0.0001],
+])('refuses a model in %s, and names a scale that works', async (_, interval, overrides, scale) => {
+  const spec = `${MODEL}:interval=${interval}`;
+  const { details } = await load([spec], overrides).catch((error) => error);
+  expect(`${details.message} ${details.fix}`).toContain(`interval=${interval},scale=${scale}`);
+  expect((await load([`${spec},scale=${scale}`], overrides)).candidates).toHaveLength(1);
+});
+
+test('refuses to reorder the heartbeats of a model on a stream, which a suite then skips', async () => {
+  const error = await load([MODEL], { scenario: 'datagrams' }).catch((caught) => caught);
+  expect(error.message).toContain('has the transport stream');
+  expect([true, false].map((isNamed) => canSkipScenario({ context: { isNamed } }, error))).toEqual([
+    false,
+    true,
+  ]);
+});
+
+test('refuses a flag for heartbeats that no model has', async () => {
+  await expect(loadFlags([MODEL], { roundTrip: true })).rejects.toMatchObject({
+    details: { code: 'conflicting-options', where: 'flag --round-trip' },
+  });
+});
+
+test('a model gets the number of nodes, and is refused beyond its size', async () => {
+  const loadAt = (nodes) => loadFlags([`${MODEL}:perNode=1s`], { nodes });
+  expect((await loadAt(20)).candidates).toMatchObject([{ params: { timeout: 35_000 } }]);
+  await expect(loadAt(21)).rejects.toThrow('holds for up to 20 peers, not 21');
+});
