@@ -1,5 +1,10 @@
 import { defineWrapper } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model/cluster.ts';
+import {
+  forwardAnnouncements,
+  listRows,
+  type UpcomingHeartbeats,
+} from '../../harness/base/upcoming-heartbeats.ts';
 import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 
 /**
@@ -22,6 +27,7 @@ export default defineWrapper<Ms>({
         // suspected.
         return deadline ?? at;
       },
+      ...forwardAnnouncements(inner, (upcoming) => dropLateHeartbeats(upcoming, maxDelay)),
       ...(inner.overtaken && {
         overtaken(at: Ms, seq: number, sentAt: Ms) {
           if (at - sentAt <= maxDelay) inner.overtaken!(at, seq, sentAt);
@@ -39,3 +45,10 @@ export default defineWrapper<Ms>({
     };
   },
 });
+
+function dropLateHeartbeats(upcoming: UpcomingHeartbeats, maxDelay: Ms): UpcomingHeartbeats {
+  const { at, seq, sentAt } = upcoming;
+  const rows = listRows(upcoming).filter((row) => at[row]! - sentAt[row]! <= maxDelay);
+  const pick = (column: ArrayLike<number>): number[] => rows.map((row) => column[row]!);
+  return { at: pick(at), seq: pick(seq), sentAt: pick(sentAt), from: 0, to: rows.length };
+}

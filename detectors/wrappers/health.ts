@@ -1,6 +1,11 @@
 import * as z from 'zod';
 import { type Detector, defineWrapper } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model/cluster.ts';
+import {
+  forwardAnnouncements,
+  type UpcomingHeartbeats,
+  withoutHorizons,
+} from '../../harness/base/upcoming-heartbeats.ts';
 
 /**
  * Lifeguard's local health multiplier: an observer that misses heartbeats may itself be the problem, so it
@@ -32,10 +37,12 @@ class LocalHealth implements Detector {
   #deadline = Number.POSITIVE_INFINITY;
   overtaken?: (at: Ms, seq: number, sentAt: Ms) => void;
   suspicion?: (now: Ms) => number;
+  announceHeartbeats?: (upcoming: UpcomingHeartbeats) => void;
 
   constructor(inner: Detector, maxScore: number) {
     this.#inner = inner;
     this.#maxScore = maxScore;
+    Object.assign(this, forwardAnnouncements(inner, withoutHorizons));
     if (inner.overtaken) this.overtaken = inner.overtaken.bind(inner);
     if (inner.suspicion) this.suspicion = (now) => inner.suspicion!(now);
   }

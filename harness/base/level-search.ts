@@ -11,6 +11,7 @@ import type { Ms } from './model/cluster.ts';
 type Ticks = number;
 
 const TICKS_PER_MS = 1024;
+export const LEVEL_TICK_MS: Ms = 1 / TICKS_PER_MS;
 /**
  * The longest silence that is searched, almost 25 days. If the threshold is not reached by then, the deadline
  * is infinite.
@@ -95,6 +96,12 @@ export function findLevelCrossingWithRetry(
     beforeRetry?.(error);
     return findLevelCrossing(input);
   }
+}
+
+/** Returns the times whose levels end a search if the timeout has not changed. */
+export function listLikelyProbes(at: Ms, previous: LevelCrossing | undefined): Ms[] {
+  if (!previous || previous.timeout === 0 || previous.timeout > MAX_SILENCE_TICKS) return [];
+  return [previous.timeout, previous.timeout - 1].map((silence) => at + silence / TICKS_PER_MS);
 }
 
 class LevelSearch {

@@ -11,6 +11,14 @@ import {
 import { LevelProgram } from './level-program.ts';
 import { ProgramResponseError } from './program-errors.ts';
 
+/** Lets a level detector stand in for a program's peer. */
+const toPeer = (detector) => (steps) =>
+  steps.flatMap((step) => {
+    if ('now' in step) return [detector.suspicion(step.now)];
+    detector.heartbeat(step.at, step.seq, step.sentAt);
+    return [];
+  });
+
 /** The precision that docs/reference/plugins.md states. */
 const PRECISION_MS: Ms = 0.001;
 
@@ -70,7 +78,7 @@ describe.each(Object.entries(NETWORKS))('with %s', (_, heartbeats) => {
     let requests = 0;
     const program = new LevelProgram(() => expect.unreachable());
     const detector = program.createDetector(shape.threshold, () =>
-      observeRequests(createLevelDetector(shape), () => requests++),
+      toPeer(observeRequests(createLevelDetector(shape), () => requests++)),
     );
     const reference = createBisectingDetector(shape);
     const differences = heartbeats.map(({ at, seq, sentAt }) =>
@@ -192,7 +200,7 @@ describe('a level that fails', () => {
 
   test('only far beyond its deadline is restarted once, and gives the right deadlines', () => {
     let restarts = 0;
-    const detector = new LevelProgram(() => restarts++).createDetector(1, createFragileLevel);
+    const detector = new LevelProgram(() => restarts++).createDetector(1, () => toPeer(createFragileLevel()));
     const deadlines = [5000, 5100, 9100, 9600].map((at, seq) => detector.heartbeat(at, seq, at));
     expect(deadlines).toEqual([10_000, 5200, 13_100, 10_100]);
     expect(restarts).toBe(1);
@@ -201,7 +209,7 @@ describe('a level that fails', () => {
   test('without exiting, in a program or a module, needs no restart', () => {
     const create = () => createFragileLevel(new ProgramResponseError({ message: 'no level' }, ''));
     for (const detector of [
-      new LevelProgram(() => expect.unreachable()).createDetector(1, create),
+      new LevelProgram(() => expect.unreachable()).createDetector(1, () => toPeer(create())),
       createModule(1, create),
     ]) {
       const deadlines = [5000, 5100, 9100, 9600].map((at, seq) => detector.heartbeat(at, seq, at));
@@ -210,7 +218,7 @@ describe('a level that fails', () => {
   });
 
   test('before its deadline has its error reported', () => {
-    const detector = new LevelProgram(() => undefined).createDetector(2, createFragileLevel);
+    const detector = new LevelProgram(() => undefined).createDetector(2, () => toPeer(createFragileLevel()));
     expect(detector.heartbeat(100, 0, 100)).toBe(300);
     expect(() => detector.heartbeat(500, 1, 500)).toThrow('math domain error');
   });

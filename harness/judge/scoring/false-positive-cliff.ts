@@ -9,7 +9,7 @@ import { computeHourlyRate } from '../../base/stats/mistakes.ts';
 import { MIN_BLOCKS_FOR_CI } from '../../base/stats/rates.ts';
 import { CompositeTally } from '../../base/stats/tally.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
-import type { DeadlineReader } from '../candidates/link-deadlines.ts';
+import type { DeadlineReader } from '../candidates/replay.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import { estimateRatePerMs } from './estimates.ts';
 import type { PairScoringContext } from './observation.ts';
@@ -99,6 +99,11 @@ class CloseGapReader implements DeadlineReader {
       if (row + 1 < end && deadlines[row + 1 - first]! <= next) continue;
       this.#finder.add(this.#view, deadline, next);
     }
+  }
+
+  horizonOf(row: number): Ms {
+    const { at } = this.#view.fresh;
+    return at[row]! + ((at[row + 1] ?? at[row]!) - at[row]!) / (1 - CLIFF_TIMEOUT_SHIFT_FRACTION);
   }
 }
 

@@ -2,6 +2,7 @@
  * Explains one gap in a peer's heartbeats: the timeout after each preceding heartbeat, what arrived next, and
  * the likely cause. Uses only the heartbeats that the observer received and the known pauses and partitions.
  */
+
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import type {
@@ -12,6 +13,7 @@ import type {
 } from '../../base/result/incident.ts';
 import { finiteOrNull } from '../../base/result/values.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
+import { forwardAnnouncements, withoutHorizons } from '../../base/upcoming-heartbeats.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../candidates/replay.ts';
@@ -63,6 +65,7 @@ export function replayPeerIncarnation(
   const suspicions: { from: Ms; until: Ms }[] = [];
   let next = 0;
   const recordingDetector: Detector = {
+    ...forwardAnnouncements(detector, withoutHorizons),
     ...(detector.overtaken && { overtaken: detector.overtaken.bind(detector) }),
     ...(detector.stalled && { stalled: detector.stalled.bind(detector) }),
     heartbeat: (at, seq, sentAt) => {

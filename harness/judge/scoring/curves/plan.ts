@@ -14,6 +14,7 @@ import { type DetectorParams, listMarginValues, ParamRanges } from '../margins/r
 import {
   type CurveReplay,
   createFamilyReplay,
+  createInterpolatedReplay,
   createReplayPerSetting,
   createShiftedReplay,
 } from './replays.ts';
@@ -154,12 +155,15 @@ function planCurve(
   const rounded = around.map((value) => (written.includes(value) ? value : ranges.round(param, value)));
   const values = sortUnique(rounded).filter((value) => ranges.isValid(withValue(value)));
   const total = isSlowToReplay(file, definition) ? MAX_HEARTBEATS_PER_SLOW_CURVE : MAX_HEARTBEATS_PER_CURVE;
+  const mayInterpolate = isPlain && isExternalProgram(file) && !definition.threshold && values.length > 3;
   return {
     ...shared,
     values,
     margins: toMargins(values),
     density: 'sparse',
-    replay: createReplayPerSetting(definition, values.map(withValue)),
+    replay: mayInterpolate
+      ? createInterpolatedReplay(definition, withValue, values)
+      : createReplayPerSetting(definition, values.map(withValue)),
     maxHeartbeats: total / MARGIN_FACTORS.length,
   };
 }

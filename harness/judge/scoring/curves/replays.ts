@@ -1,16 +1,23 @@
 /**
- * The three ways to measure all settings of a trade-off curve with as few replays as possible. Each works on
+ * The ways to measure all settings of a trade-off curve with as few replays as possible. Each works on
  * one *life* of a sender: the heartbeats from its start to its crash.
  */
-import type {
-  Detector,
-  DetectorContext,
-  DetectorDefinition,
-  Family,
-  FamilyState,
+import {
+  type Detector,
+  type DetectorContext,
+  type DetectorDefinition,
+  type Family,
+  type FamilyState,
+  withAdjustedDeadline,
 } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { partitionPoint } from '../../../base/stats/arrays.ts';
+import {
+  confirmsLine,
+  connectDeadlines,
+  type MarginDeadlines,
+  replayLine,
+} from '../margins/affine-deadlines.ts';
 import type { CloseCallHeartbeat, ReplayedSubject } from '../margins/close-calls.ts';
 import type { DetectorParams } from '../margins/ranges.ts';
 
@@ -55,6 +62,42 @@ export function createReplayPerSetting(
   return ({ context, replay, count }) => {
     for (const [i, params] of settings.entries())
       count(replay({ kind: 'detector', state: definition.create(params, context) }, 0), NO_MARGIN, i);
+  };
+}
+
+/**
+ * Returns a function that measures the curve of an external program. It replays the first, the last and a middle
+ * value. If their deadlines lie on a line, the other values are read off it, and otherwise replayed too.
+ * @param values at least four, in ascending order
+ */
+export function createInterpolatedReplay(
+  definition: DetectorDefinition,
+  withValue: (value: number) => DetectorParams,
+  values: readonly number[],
+): CurveReplay {
+  const last = values.length - 1;
+  const middle = Math.floor(last / 2);
+  return ({ context, replay, count }) => {
+    const replayAt = (index: number): MarginDeadlines => {
+      const margin = values[index]!;
+      const detector = definition.create(withValue(margin), context);
+      const deadlines: Ms[] = [];
+      const state = withAdjustedDeadline(detector, (deadline) => {
+        deadlines.push(deadline);
+        return deadline;
+      });
+      count(replay({ kind: 'detector', state }, 0), NO_MARGIN, index);
+      return { margin, deadlines: Float64Array.from(deadlines) };
+    };
+    const line = connectDeadlines(replayAt(0), replayAt(last));
+    const isAffine = confirmsLine(line, replayAt(middle));
+    for (let index = 1; index < last; index++) {
+      if (index === middle) continue;
+      const margin = values[index]! - line.margin;
+      if (isAffine)
+        count(replay({ kind: 'family', state: replayLine(line) }, margin), Float64Array.of(margin), index);
+      else replayAt(index);
+    }
   };
 }
 
