@@ -1,6 +1,5 @@
 /** Reports a comparison to GitHub Actions. */
 import type { ComparedScenario, CompareResult, MetricComparison } from '../harness/judge/compare/result.ts';
-import { listUncomparedParts } from '../harness/judge/compare/uncompared.ts';
 import type { Reporter } from './define.ts';
 import { type Annotation, renderGitHubOutput } from './github-output.ts';
 import { describeUncomparedPart, type UncomparedPolicy } from './sections/comparison-gaps.ts';
@@ -10,7 +9,7 @@ export function createGitHubComparisonReporter({ isFailure }: UncomparedPolicy):
   return {
     render(report, options) {
       const { result } = report;
-      const uncompared = listUncomparedParts(result).map(
+      const uncompared = result.uncompared.map(
         (part): Annotation => ({
           kind: isFailure(part) ? 'error' : 'warning',
           title: `NOT COMPARED ${part.scenario}`,

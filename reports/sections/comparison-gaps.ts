@@ -1,7 +1,6 @@
 /** Says which parts of the old side a comparison left out, and how to accept that. */
 import { formatTruncatedList } from '../../harness/base/util/text.ts';
-import type { CompareResult } from '../../harness/judge/compare/result.ts';
-import { listUncomparedParts, type UncomparedPart } from '../../harness/judge/compare/uncompared.ts';
+import type { CompareResult, UncomparedPart } from '../../harness/judge/compare/result.ts';
 import { createTextBlock, type ReportBlock, type ReportSection } from '../model.ts';
 
 /** What `compare` does about the parts that it left out. */
@@ -14,7 +13,7 @@ export interface UncomparedPolicy {
 }
 
 export function buildUncomparedSections(result: CompareResult, policy: UncomparedPolicy): ReportSection[] {
-  const parts = listUncomparedParts(result);
+  const parts = result.uncompared;
   if (parts.length === 0) return [];
   const items = parts.map((part) => ({
     text: describeUncomparedPart(part, result),

@@ -6,7 +6,6 @@ import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { resolveBaselinePath } from '../../judge/compare/baseline.ts';
 import type { CompareResult } from '../../judge/compare/result.ts';
-import { listUncomparedParts } from '../../judge/compare/uncompared.ts';
 import type { Terminal } from './terminal.ts';
 
 interface PolicyFlags {
@@ -49,7 +48,7 @@ export function logUncomparedParts(
   policy: UncomparedPolicy,
   terminal: Terminal,
 ): void {
-  const parts = listUncomparedParts(result);
+  const parts = result.uncompared;
   for (const part of parts) {
     const text = describeUncomparedPart(part, result);
     if (policy.isFailure(part)) terminal.log(escapeForTerminal(`FAIL  ${text}`));

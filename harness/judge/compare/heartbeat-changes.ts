@@ -24,10 +24,11 @@ export function findHeartbeatChanges(a: ComparisonSideScenario, b: ComparisonSid
     const isUnexplained = Object.keys(changes).length === 0 && bytes.a === null;
     if (bytes.a !== bytes.b || isUnexplained) Object.assign(changes, { bytes });
   }
+  // The automatic warm-up follows the detectors, so it can differ at the same interval.
+  Object.assign(changes, recordIfChanged('warmup', a.timing?.warmup, b.timing?.warmup));
   if (!hasDifferentSchedule(a, b)) return changes;
   return {
     ...changes,
-    ...recordIfChanged('warmup', a.timing?.warmup, b.timing?.warmup),
     ...recordIfChanged('rewarm', a.timing?.rewarm, b.timing?.rewarm),
     ...recordIfChanged('scoredTime', a.timing?.scored, b.timing?.scored),
   };

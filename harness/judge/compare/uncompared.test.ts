@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
 import type { ComparisonSide, ComparisonSideRow } from './result.ts';
-import { listPossibleRegressions, listUncomparedParts } from './uncompared.ts';
+import { listPossibleRegressions } from './uncompared.ts';
 
 const plain = buildComparisonSide({ fixed: {} });
 
 function listParts(a: ComparisonSide, b: ComparisonSide) {
-  return listUncomparedParts(compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS));
+  return compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS).uncompared;
 }
 
 function buildSideWith(fields: Partial<ComparisonSideRow>): ComparisonSide {
@@ -49,7 +49,7 @@ test.for([
   const result = compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS);
   expect(result.verdicts).toEqual({ worse: 0, better: 0, 'no difference': 0, inconclusive: 1 });
   expect(result.scenarios[0].rows[0].comparisons).toMatchObject([{ a: 300, b: 600, ratio: null }]);
-  expect(listUncomparedParts(result)).toEqual([{ kind: 'revision', scenario: 'test' }]);
+  expect(result.uncompared).toEqual([{ kind: 'revision', scenario: 'test' }]);
 });
 
 test.for([
