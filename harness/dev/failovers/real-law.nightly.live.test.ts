@@ -21,6 +21,11 @@ const SHORT_TIMEOUTS = {
   zookeeper: 'tickTime=500',
 };
 
+/** MongoDB calls an election without logging the primary as down, so a new leader counts as a suspicion too. */
+function findFirstReaction({ noticed, leader } = {}) {
+  return noticed ?? leader?.after;
+}
+
 test.for(drawNightlySample('real law', FAILOVER_SYSTEM_NAMES))(
   'the real %s tolerates and suspects what its model does',
   { timeout: 1_800_000 },
@@ -41,7 +46,10 @@ test.for(drawNightlySample('real law', FAILOVER_SYSTEM_NAMES))(
     });
     const { rows, invalid } = json.scenarios[0];
     const { failovers } = rows[0];
-    const outcomes = probes.map((probe, index) => ({ ...probe, noticed: failovers[index]?.noticed }));
+    const outcomes = probes.map((probe, index) => ({
+      ...probe,
+      noticed: findFirstReaction(failovers[index]),
+    }));
     const figures = predictFigures(system, values);
     const times = outcomes.map(
       ({ kind, noticed }) => `${kind} ${noticed === undefined ? '-' : Math.round(noticed)}`,

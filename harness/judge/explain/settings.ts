@@ -6,7 +6,12 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { IncidentCause } from '../../base/result/incident.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
-import { resolveSettingName, type SettingValues, type System } from '../../catalogue/systems/model/define.ts';
+import {
+  type ModelledDetectorSpec,
+  resolveSettingName,
+  type SettingValues,
+  type System,
+} from '../../catalogue/systems/model/define.ts';
 import { retriesContinuously, selectLeaseHolder } from '../../catalogue/systems/model/lease-holder.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { scaleModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
@@ -128,10 +133,13 @@ async function describeSystemRow(
     ...system,
     model: (values) => {
       const model = system.model(values, cluster);
+      const scaleDetector = (detector: ModelledDetectorSpec) => {
+        const params = scaleModelParams(detector, scale ?? interval / model.interval);
+        return { interval, use: detector.use, with: params as typeof model.with };
+      };
       // A run that scored the lease holder has its false positives.
-      const detector = (holder && selectLeaseHolder(model, retriesContinuously(model))) ?? model;
-      const params = scaleModelParams(detector, scale ?? interval / model.interval);
-      return { interval, use: detector.use, with: params as typeof model.with };
+      const scored = holder && selectLeaseHolder(model, retriesContinuously(model));
+      return { ...scaleDetector(model), ...(scored && { holder: scaleDetector(scored) }) };
     },
   };
   const shown = Number(factor.toPrecision(3));

@@ -4,6 +4,7 @@
 
 import type { Row } from '../../base/result/row.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
+import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 
 type LabelParts = ReturnType<typeof splitLabelIntoNameAndParams>;
 
@@ -26,6 +27,8 @@ export function abbreviateLabels(rows: readonly Row[]): string[] {
  * keeps its name, as in `chen alpha=2s`.
  */
 function abbreviateLabel(row: Row, label: LabelParts, labels: readonly LabelParts[]): string {
+  // The settings of a system depend on each other, so a part of them is not safe to deploy.
+  if (row.label.startsWith(SYSTEM_MODEL_PREFIX)) return row.label;
   const { name, params } = label;
   const siblings = labels.filter((other) => other.name === name);
   const distinguishing =

@@ -108,7 +108,7 @@ function buildNextStep(result: SettingsAnalysisResult, system: System): ReportBl
     createTextBlock(
       `No recommendation without data from your network ${INCONCLUSIVE_EXIT_CODE_NOTE}. Record a week of heartbeats:`,
     ),
-    ...buildRecordAndTuneInstructions(result, hosts),
+    ...buildRecordAndTuneInstructions({ ...result, system: system.writtenPath ?? result.system }, hosts),
   ];
 }
 
