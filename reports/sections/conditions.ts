@@ -29,6 +29,8 @@ const MAX_LISTED_VALUES = 6;
 
 /** With more detectors or systems than this, the parameters are left to the tables. */
 const MAX_LISTED_SUBJECTS = 8;
+/** More assumptions of models than this would push the table off a terminal. */
+const MAX_BRIEF_ASSUMPTIONS = 5;
 
 const TRANSPORT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   oneshot: 'a new TCP connection per heartbeat (oneshot)',
@@ -52,12 +54,14 @@ function describeUnsuited(scenarios: readonly ScenarioResult[]): string[] {
 }
 
 /** Names the state of each system that the figures of its model assume. */
-function describeAssumptions(scenarios: readonly ScenarioResult[]): string[] {
+function describeAssumptions(scenarios: readonly ScenarioResult[], length: ReportLength = 'full'): string[] {
   const rows = scenarios.flatMap((scenario) => scenario.rows).filter(({ assumes }) => assumes);
   const assumptions = [...Map.groupBy(rows, ({ assumes }) => assumes)].map(([assumed, models]) => {
     const names = unique(models.map((model) => splitLabelIntoNameAndParams(model).name));
     return `${assumed} (${formatAbbreviatedList(names)})`;
   });
+  if (length === 'brief' && assumptions.length > MAX_BRIEF_ASSUMPTIONS)
+    return ['The HTML report names the size and the state that each model assumes.'];
   return assumptions.length > 0 ? [`Assumed: ${assumptions.join('; ')}.`] : [];
 }
 
@@ -76,7 +80,7 @@ function summarizeConditions(result: Result): string[] {
   ];
   return [
     paragraph.join(' '),
-    ...describeAssumptions(scenarios),
+    ...describeAssumptions(scenarios, 'brief'),
     ...(unfitted.some(hidesValue) ? describeParameters(unfitted) : []),
   ];
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { buildExplainCommandLine } from '../../../reports/incident/command.ts';
 import type { Result } from '../../base/result.ts';
+import { systems } from '../../catalogue/systems/index.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { splitShellArguments } from '../../dev/testing/guides.ts';
 import { writeTestFiles } from '../../dev/testing/projects.ts';
@@ -69,6 +70,21 @@ test('the command that a report gives for a false positive finds it, although tr
   const command = buildExplainCommandLine(result, label, { scenario: scenario!, longest })!;
   const flags = splitShellArguments(command.slice(command.indexOf(' -d ') + 1));
   expect(JSON.parse(await run('explain', 'own', ...flags, '--json')).incident.at).toBe(longest!.incident.at);
+});
+
+test('a report names the size and the state that a model assumes', async () => {
+  const output = await run(
+    'run',
+    '--nodes',
+    '7',
+    '--simulate',
+    '1s',
+    '-d',
+    'system:nats',
+    'system:memberlist',
+  );
+  expect(output).toContain(`${systems['nats']!.conditions!.assumed} (system:nats)`);
+  expect(output).toMatch(/the cluster has 7 nodes[^;]*\(system:memberlist\)/);
 });
 
 test('tune says that it replays one interval only, and that it scaled a model', async () => {
