@@ -151,7 +151,8 @@ export function combinePatternsWithDetectors(
   return patterns.flatMap((pattern): Candidate[] => {
     const { label, name, params, counts } = pattern;
     if (counts) return [{ label, detector: name, params, pattern }];
-    return detectors.map((detector) => ({
+    // The protocol carries the heartbeats, also for the model of a system.
+    return detectors.map(({ interval: _, exchange: __, ...detector }) => ({
       ...detector,
       label:
         detectors.length === 1

@@ -136,3 +136,12 @@ test('a replay of a trace refuses a model with another interval or a lease holde
   expect((await replay(`${MODELS[1]},scale=0.5`)).exitCode).toBe(0);
   expect((await replay('system:kubernetes:scale=0.5')).stderr).toContain('cannot score the lease holder');
 });
+
+test('a model is scored on the heartbeats of a protocol', async () => {
+  await simulate('protocol', '-p', 'push', '--trials', '1', '-d', MODELS[0], 'fixed:timeout=5s');
+  const { rows } = readResult('protocol').scenarios[0];
+  expect(rows.map(({ label, figures }) => [label, figures.falsePositives > 0])).toEqual([
+    [MODELS[0], true],
+    ['fixed timeout=5s', false],
+  ]);
+});
