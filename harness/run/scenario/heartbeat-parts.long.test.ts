@@ -87,10 +87,10 @@ test('a report names the size and the state that a model assumes', async () => {
   expect(output).toMatch(/the cluster has 7 nodes[^;]*\(system:memberlist\)/);
 });
 
-test('tune says that it replays one interval only, and that it scaled a model', async () => {
-  const output = await run('tune', 'own', '-d', MODELS[1]!);
-  expect(output).toContain('use only those at 1s');
-  expect(output).toContain('sends a heartbeat every 2s, but ran with one every 1s');
+test('tune says that it replays one interval only, and refuses a model with another', async () => {
+  expect(await run('tune', 'own', '-d', MODELS[0]!)).toContain('use only those at 1s');
+  const { stderr } = await flatline(['tune', 'own', '-d', MODELS[1]!], { cwd });
+  expect(stderr).toContain('advert_int=2,scale=0.5');
 });
 
 test('a model that the file scales cannot win after pauses, and the verdict says that it was scaled', async () => {

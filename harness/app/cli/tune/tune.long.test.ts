@@ -255,7 +255,7 @@ describe('flatline tune --target', () => {
     });
 
     test.each([
-      ['where the recording has too few heartbeats for Akka', '30s', 'akka', 1],
+      ['scaled to a recording with too few heartbeats for Akka', '30s', 'akka:scale=30', 1],
       ['with parameters of its model', '1s', 'akka:pause=3s', 1],
       ['with several values', '1s', 'akka:threshold=8|10', 2],
     ])('also works %s', async (_, interval, system, count) => {
@@ -264,8 +264,12 @@ describe('flatline tune --target', () => {
       const { stdout } = await flatline(['tune', 'a.fltrace', ...target, ...inUse], { cwd });
       const { rows } = JSON.parse(stdout) as TuneResult;
       expect(rows.filter(({ today }) => today)).toHaveLength(count);
-      const text = await flatline(['tune', 'a.fltrace', ...target, ...inUse.slice(0, -1)], { cwd });
-      expect(/times\s+are\s+scaled\s+by/.test(text.stdout)).toBe(interval === '30s');
+    });
+
+    test('refuses a recording with too few heartbeats for Akka', async () => {
+      const cwd = await recorded('30s');
+      const { stderr } = await flatline(['tune', 'a.fltrace', ...target, '--from', 'system:akka'], { cwd });
+      expect(stderr).toMatch(/record with --interval 1s, or .* system:akka:scale=30/);
     });
   });
 

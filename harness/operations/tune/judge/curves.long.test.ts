@@ -181,12 +181,30 @@ test('rejects with an AbortError when stopped', async () => {
 });
 
 test('accepts line-ups and systems', async () => {
-  const { result } = await curvesOf({ detectors: ['standard', 'system:akka'] });
+  const { result } = await curvesOf({ detectors: ['standard', 'system:akka:scale=0.1'] });
   const curves = result.traces[0]!.curves;
   expect(new Set(curves.map(({ detector }) => detector))).toEqual(
     new Set(['fixed', 'chen', 'phi', 'akka', 'cassandra']),
   );
-  expect(curves.at(-1)!.points.map(({ spec }) => spec)).toEqual(['system:akka']);
+  expect(curves.at(-1)!.points.map(({ spec }) => spec)).toEqual(['system:akka:scale=0.1']);
+});
+
+test('replays each written setting of a model, under its own name', async () => {
+  const { result } = await curvesOf({
+    detectors: ['system:akka:acceptable-heartbeat-pause=3s|9s,scale=0.1'],
+  });
+  expect(result.traces[0].curves[0].points.map(({ spec }) => spec)).toEqual([
+    'system:akka:acceptable-heartbeat-pause=3s,scale=0.1',
+    'system:akka:acceptable-heartbeat-pause=9s,scale=0.1',
+  ]);
+});
+
+test.each([
+  ['system:kubernetes:node', 'has a heartbeat every 10.2s'],
+  ['system:memberlist:100-nodes', 'has a heartbeat every 1s'],
+  ['system:kubernetes:scale=0.05', 'cannot score the lease holder'],
+])('refuses %s, whose figures would not be those of its system', async (model, problem) => {
+  await expect(curvesOf({ detectors: [model] })).rejects.toThrow(problem);
 });
 
 test('accepts every built-in detector', async () => {

@@ -4,17 +4,12 @@ import { type DetectorDefinition, dropFamilyIfWrapped } from '../../../base/dete
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../../base/util/params.ts';
 import { formatDetectorFlagProblem, type ValidationProblem } from '../../../base/util/problems.ts';
 import { formatProblemList } from '../../../base/util/text.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
-import { formatConfigurationLabel } from '../../../judge/candidates/label.ts';
-import {
-  type CandidateSpec,
-  expandDetectorPreset,
-  SYSTEM_MODEL_PREFIX,
-} from '../../../judge/candidates/lineups.ts';
+import { formatWrittenParams } from '../../../judge/candidates/label.ts';
+import { type CandidateSpec, expandDetectorPreset } from '../../../judge/candidates/lineups.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
 import {
   formatDetectorParamValues,
@@ -35,6 +30,7 @@ import type {
   ReplayOptions,
   ReplayTask,
 } from '../../../judge/tuning/replay-input.ts';
+import { REPLAY_RUN, rejectUnfitModel } from '../../../judge/tuning/replayed-models.ts';
 import type { ConfigurationReplayResult, DetectorCurve } from '../../../judge/tuning/result.ts';
 
 /** A detector argument from the command line, both parsed and as the user wrote it. */
@@ -100,21 +96,10 @@ export async function buildExactReplayTasks(
   );
 }
 
-/** Returns a sentence for each model with written settings that the replay scales to its heartbeat interval. */
-export async function listModelIntervalCaveats(
-  { detectors, from, folder }: Pick<DetectorReplayRequest, 'detectors' | 'from' | 'folder'>,
-  interval: Ms,
-): Promise<string[]> {
-  const models = [...detectors, ...from]
-    .map(({ use }) => use)
-    .filter(({ use }) => use.startsWith(SYSTEM_MODEL_PREFIX));
-  const { candidates } = await resolveCandidates(models, interval, folder);
-  return candidates.flatMap(({ modelledSystem, writtenParams = {}, scaledFrom }) => {
-    if (scaledFrom === undefined || Object.keys(writtenParams).length === 0) return [];
-    const model = formatConfigurationLabel(`${SYSTEM_MODEL_PREFIX}${modelledSystem}`, writtenParams);
-    const own = formatDurationExact(scaledFrom);
-    return `${model} sends a heartbeat every ${own}, but ran with one every ${formatDurationExact(interval)}, so its results are not those of these settings. Replay heartbeats that are ${own} apart, or use --system.`;
-  });
+async function resolveForReplay(spec: CandidateSpec, interval: Ms, folder: string) {
+  const resolved = await resolveCandidates([spec], interval, folder, undefined, REPLAY_RUN);
+  for (const candidate of resolved.candidates) rejectUnfitModel(candidate, interval, 'the replayed trace');
+  return resolved;
 }
 
 async function collectOrThrow<T>(
@@ -139,7 +124,7 @@ async function createExactTasks(
   interval: Ms,
   folder: string,
 ): Promise<{ results: ReplayTask[]; problems: ValidationProblem[] }> {
-  const { candidates, problems } = await resolveCandidates([use], interval, folder);
+  const { candidates, problems } = await resolveForReplay(use, interval, folder);
   const results = candidates.map(
     ({ label, detector, file, params }): ReplayTask => ({
       detector,
@@ -158,6 +143,19 @@ async function createExactTasks(
  */
 const MAX_REPLAYS_PER_TASK = 8;
 
+/** The model of a system has only the configurations that the user wrote. */
+function buildModelGrid(use: CandidateSpec, title: string, models: readonly Candidate[]): SettingGrid {
+  const tasks = models.map(({ detector, params, writtenParams, scale }): ReplayTask => {
+    const written = formatWrittenParams({
+      ...writtenParams,
+      ...(scale !== undefined && { scale: String(scale) }),
+    });
+    const spec = [use.use, written.join(',')].filter(Boolean).join(':');
+    return { detector, together: false, intervals: false, settings: [{ detector, spec, params }] };
+  });
+  return { use, title, setting: '', tasks };
+}
+
 type Params = Readonly<Record<string, unknown>>;
 
 /**
@@ -170,10 +168,12 @@ async function expandDetector(
   directory: string,
   minPoints: number,
 ): Promise<{ results: SettingGrid[]; problems: ValidationProblem[] }> {
-  const { candidates, problems } = await resolveCandidates([spec], interval, directory);
+  const { candidates, problems } = await resolveForReplay(spec, interval, directory);
   const [first] = candidates;
   if (problems.length > 0 || !first) return { results: [], problems };
   const loaded = await loadDetector(first);
+  if (first.modelledSystem !== undefined)
+    return { results: [buildModelGrid(spec, loaded.title, candidates)], problems };
   const use = assignBareValues(spec, loaded);
   const definition = dropFamilyIfWrapped(loaded, first.params, detectorWrappers);
   const { family } = definition;
@@ -241,7 +241,6 @@ function listAxes(
   interval: Ms,
 ): Map<string, readonly unknown[]> {
   const axes = new Map<string, readonly unknown[]>();
-  if (use.use.startsWith(SYSTEM_MODEL_PREFIX)) return axes;
   for (const [param, values] of Object.entries(readDetectorGrid(definition, interval))) {
     if (!(param in use.with)) axes.set(param, values);
   }

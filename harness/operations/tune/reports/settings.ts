@@ -2,34 +2,9 @@
 
 import { type ColumnDefinition, defineNumberColumn } from '../../../../reports/model.ts';
 import { buildEstimateCell, type DisplayUnit } from '../../../../reports/text.ts';
-import type { Ms } from '../../../base/model/cluster.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
-import { formatDuration } from '../../../base/util/format-time.ts';
 import type { RateUnit } from '../../../base/util/rate.ts';
-import { formatThreeDigits } from '../../../base/util/units.ts';
-import { systems } from '../../../catalogue/systems/index.ts';
-import { getDefaultSettingValues, resolveSettingName } from '../../../catalogue/systems/model/define.ts';
-import { SYSTEM_MODEL_PREFIX } from '../../../judge/candidates/lineups.ts';
-import { parseDetectorFlag } from '../../../judge/candidates/parse.ts';
 import type { ConfigurationReplayResult } from '../../../judge/tuning/result.ts';
-
-/**
- * Warns about each model of a system whose times were scaled to the trace's heartbeat interval. For example,
- * an interval half as long as the system's own also halves the timeout.
- */
-export function describeModelTimeScaling(specs: readonly string[], interval: Ms): string[] {
-  return specs.flatMap((spec) => {
-    const { use, with: given } = parseDetectorFlag(spec);
-    const system = systems[use.slice(SYSTEM_MODEL_PREFIX.length)];
-    if (!use.startsWith(SYSTEM_MODEL_PREFIX) || !system || 'scale' in given) return [];
-    const systemInterval = system.model(getDefaultSettingValues(system)).interval;
-    const isModel = Object.keys(given).some((name) => resolveSettingName(system, name) === undefined);
-    if (systemInterval === interval || (systemInterval > interval && !isModel)) return [];
-    return [
-      `${spec} expects a heartbeat interval of ${formatDuration(systemInterval)}, but this trace has ${formatDuration(interval)}. All of the model’s times are scaled by ${formatThreeDigits(interval / systemInterval)}. Add :scale=1 to turn scaling off.`,
-    ];
-  });
-}
 
 /** A table column that shows one metric of a configuration. */
 export type TuneMetricColumn = ColumnDefinition<{ readonly point: ConfigurationReplayResult }>;
