@@ -95,8 +95,11 @@ export class ProbeAttemptCollector {
         const peer = block[i]!;
         const at = block[i + 1]!;
         const seq = block[i + 2]!;
-        // Polling a database repeatedly returns the same heartbeat several times.
-        if (peer === last.peer && at === last.at && seq === last.seq) {
+        const isLost = block[i + 3] === LOST;
+        // Polling a database repeatedly returns the same heartbeat several times. Without a number that says
+        // otherwise, two different results are two probes.
+        const isOtherProbe = seq === NO_SEQUENCE_NUMBER && isLost !== last.isLost;
+        if (peer === last.peer && at === last.at && seq === last.seq && !isOtherProbe) {
           repeated++;
           continue;
         }
@@ -104,7 +107,6 @@ export class ProbeAttemptCollector {
           repeated += numbering?.end() ?? 0;
           numbering = isOwnSeq ? numberBySenderSeq(rows, peer, interval) : numberConsecutively(rows, peer);
         }
-        const isLost = block[i + 3] === LOST;
         if (peer === last.peer) this.#countStep(at - last.at, isLost !== last.isLost);
         const areNumbered = isOwnSeq && seq !== NO_SEQUENCE_NUMBER && last.seq !== NO_SEQUENCE_NUMBER;
         if (peer === last.peer && areNumbered) this.#order.addNeighbours(peer, last, { at, seq });

@@ -20,7 +20,7 @@ const MAX_PERIOD_DEVIATION = 0.5;
 /** A loop that starts ping again at once leaves at most this many intervals between two requests. */
 const MAX_RESTART_INTERVALS = 2;
 /** How long ping waits for its last replies before it exits, if none arrive: 10 s on Linux and BSD. */
-const LINGER_MS: Ms = 10_000;
+export const LINGER_MS: Ms = 10_000;
 
 /**
  * Short runs of ping on a schedule, as from cron. The idle time between them is part of the schedule, and not

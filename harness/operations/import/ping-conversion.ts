@@ -33,6 +33,8 @@ interface PlacedRun extends ScheduledPingRun {
   readonly interval: Ms;
   /** The time since the previous run of the same host. */
   readonly period: number | undefined;
+  /** The replies that only the summary counts, as with `ping -q`, and that no request has got yet. */
+  unlisted: number;
   first?: HeartbeatSendSlot;
   last?: HeartbeatSendSlot;
 }
@@ -51,6 +53,11 @@ export async function convertPingRuns(job: ImportJob, log: PingRunCollector): Pr
   reportPrefixes(job, log, isSingle);
   const jump = log.runs.find(({ clockJump }) => clockJump)?.clockJump;
   if (jump) job.warn(`the time jumps at line ${jump.line}, so the requests of that run keep ping’s schedule`);
+  const incomplete = placed.filter(({ unlisted }) => unlisted > 0).length;
+  if (incomplete > 0)
+    job.warn(
+      `the log has only the summary for replies of ${pluralize(incomplete, 'run')}, so these replies come first and take the mean round trip`,
+    );
   await addReplies(job, log, placed);
   return isSingle ? finishSingleRun(job, log, placed[0]!) : finishRepeatedRuns(job, log, placed, bursts);
 }
@@ -79,7 +86,10 @@ function placeRuns(job: ImportJob, runs: readonly ScheduledPingRun[], isSingle: 
     const seqOffset = nextSeq - lowest;
     nextSeq += count;
     earliest = start + 1000 * (count - 1) * interval + 1;
-    return { ...scheduled, peer, seqOffset, start, interval, period };
+    // A single run without its header starts at its first line, so its summary also counts earlier replies.
+    const earlier = Math.max(0, lowest - 1);
+    const unlisted = Math.max(0, (run?.summary?.received ?? 0) - (run?.replies ?? 0) - earlier);
+    return { ...scheduled, peer, seqOffset, start, interval, period, unlisted };
   });
 }
 
@@ -174,7 +184,7 @@ async function addReplies(
       const seq = block[i + 1]! + run.seqOffset;
       const roundTrip = block[i + 2]!;
       const slot = { seq, sent: computeSendTime(run, seq, block[i + 3]! - roundTrip) };
-      if (run.last) addLostHeartbeatsBetween(job, run.peer, run.last, slot);
+      if (run.last) addRequestsBetween(job, run, run.last, slot, countRequestsAtEnds(run));
       job.rows.heard(run.peer, seq, slot.sent, slot.sent + roundTrip);
       run.last = slot;
       run.first ??= slot;
@@ -199,27 +209,43 @@ function getScheduledTime({ start, lowest, seqOffset, interval }: PlacedRun, seq
   return Math.round(start + 1000 * (seq - seqOffset - lowest) * interval);
 }
 
+function countRequestsAtEnds({ run, count }: PlacedRun): number {
+  return count - (run!.highest - run!.lowest + 1);
+}
+
 /**
- * Adds the requests before the first reply and after the last.
- * @param unlisted The number of replies that only the summary counts, as with `ping -q`.
+ * Adds the requests between two others. They are lost, unless the summary has replies left for them.
+ * @param reserved The unlisted replies to keep for the ends of the run, where lines are most often missing.
  */
-function addEnds(job: ImportJob, placed: PlacedRun, interval: Ms, unlisted = 0): void {
-  const { peer, first, last, run } = placed;
+function addRequestsBetween(
+  job: ImportJob,
+  placed: PlacedRun,
+  before: HeartbeatSendSlot,
+  after: HeartbeatSendSlot,
+  reserved = 0,
+): void {
+  const step = (after.sent - before.sent) / (after.seq - before.seq);
+  let latest = before;
+  for (let seq = before.seq + 1; seq < after.seq && placed.unlisted > reserved; seq++) {
+    latest = { seq, sent: before.sent + (seq - before.seq) * step };
+    const sent = Math.round(latest.sent);
+    job.rows.heard(placed.peer, seq, sent, sent + (placed.run!.meanRoundTrip ?? 0));
+    placed.unlisted--;
+  }
+  addLostHeartbeatsBetween(job, placed.peer, latest, after);
+}
+
+/** Adds the requests before the first reply and after the last. */
+function addEnds(job: ImportJob, placed: PlacedRun, interval: Ms): void {
+  const { first, last } = placed;
   const lowest = placed.lowest + placed.seqOffset;
   const end = lowest + placed.count;
   const getSlot = (seq: number, reply: HeartbeatSendSlot | undefined): HeartbeatSendSlot => ({
     seq,
     sent: reply ? reply.sent + 1000 * (seq - reply.seq) * interval : getScheduledTime(placed, seq),
   });
-  let repliesLeft = unlisted;
-  const addRange = (from: number, until: number, reply: HeartbeatSendSlot | undefined): void => {
-    let seq = from;
-    for (; seq < until && repliesLeft > 0; seq++, repliesLeft--) {
-      const sent = Math.round(getSlot(seq, reply).sent);
-      job.rows.heard(peer, seq, sent, sent + (run?.meanRoundTrip ?? 0));
-    }
-    addLostHeartbeatsBetween(job, peer, getSlot(seq - 1, reply), getSlot(until, reply));
-  };
+  const addRange = (from: number, until: number, reply: HeartbeatSendSlot | undefined): void =>
+    addRequestsBetween(job, placed, getSlot(from - 1, reply), getSlot(until, reply));
   addRange(lowest, first?.seq ?? end, first);
   if (last) addRange(last.seq + 1, end, last);
 }
@@ -270,16 +296,7 @@ function finishRepeatedRuns(
   placed: readonly PlacedRun[],
   bursts: PingBursts | undefined,
 ): LogConversionMetadata {
-  let summarized = 0;
-  for (const placedRun of placed) {
-    const unlisted = Math.max(0, (placedRun.run?.summary?.received ?? 0) - (placedRun.run?.replies ?? 0));
-    if (unlisted > 0) summarized++;
-    addEnds(job, placedRun, placedRun.interval, unlisted);
-  }
-  if (summarized > 0)
-    job.warn(
-      `the log has only the summary of ${pluralize(summarized, 'run')}, so their replies come first and take the mean round trip`,
-    );
+  for (const placedRun of placed) addEnds(job, placedRun, placedRun.interval);
   const burstInterval = bursts && measureBursts(job, bursts);
   const interval = job.interval ?? burstInterval ?? inferNominalInterval(job);
   const period = median(listPeriods(placed));

@@ -241,3 +241,30 @@ test('Windows: a timeout among the replies of two hosts stops the import', async
     where: 'x.log:4',
   });
 });
+
+const HEADER = 'PING 10.0.0.1 (10.0.0.1) 56(84) bytes of data.';
+const summary = (sent: number, received: number) =>
+  `${sent} packets transmitted, ${received} received, 0% packet loss, time ${1000 * (sent - 1)}ms`;
+const untimed = (seqs: number[], last: string) => toLog([HEADER, seqs.map((seq) => reply(seq)), last]);
+const timed = (last: string) =>
+  toLog([`${iso(0)} ${HEADER}`, [1, 2, 3, 4].map((seq) => `${iso(0, seq)} ${reply(seq)}`), last]);
+
+test.each([
+  ['its own, with losses at the end', timed(`${iso(0, 19)} ${summary(9, 4)}`), 4, 5],
+  ['of a later run', timed(`${iso(50)} ${summary(9, 9)}`), 13, 0],
+  ['of a later run with as many replies', timed(`${iso(50)} ${summary(9, 4)}`), 8, 5],
+  ['of a shorter run', timed(`${iso(0, 9)} ${summary(2, 0)}`), 4, 2],
+  ['with replies that are missing at the end', untimed([1, 2, 4], summary(9, 8)), 8, 1],
+  ['with replies that are missing in the middle', untimed([1, 2, 8, 9], summary(9, 9)), 9, 0],
+  ['of a run whose start is cut off', toLog([[6, 7, 9].map((seq) => reply(seq)), summary(9, 8)]), 3, 1],
+  ['of a shorter run without losses or a time', untimed([1, 2, 3, 4], summary(2, 2)), 4, 0],
+])('a summary invents no loss and drops none: %s', async (_, log, heard, lost) => {
+  const { imported } = await importLogText(log);
+  expect(imported).toMatchObject({ heard, lost });
+});
+
+test('refuses the losses of a summary that fits no run and has no time', async () => {
+  await expect(importLogText(untimed([1, 2, 3, 4], summary(9, 0)))).rejects.toMatchObject({
+    code: 'unread-input',
+  });
+});

@@ -58,7 +58,7 @@ export interface PingRun {
   failures: PingFailure[];
 }
 
-interface PingRunSummary {
+export interface PingRunSummary {
   readonly transmitted: number;
   readonly received: number;
   /** The time from the first request to the last, in ms. */

@@ -256,3 +256,36 @@ test.each([
 ])('the refusal of %s shows a line, without secrets', async (_, log, request, shown) => {
   await expect(importLogText(log, request)).rejects.toThrow(shown);
 });
+
+/** One check in each of 20 periods, with other lines for the tenth. */
+const withTenth = (seconds: number, tenth: readonly string[]) =>
+  Array.from({ length: 20 }, (_, i) =>
+    (i === 9 ? tenth : ['OK']).map(
+      (text) => `${new Date(Date.UTC(2026, 2, 4, 10, 0, i * seconds)).toISOString().slice(0, 19)} ${text}\n`,
+    ),
+  )
+    .flat()
+    .join('');
+
+test.each([
+  ['a failure and its retry', withTenth(60, ['FAILED', 'OK'])],
+  ['a failure and a success in one second', withTenth(1, ['FAILED', 'OK'])],
+  ['a success and a failure in one second', withTenth(1, ['OK', 'FAILED'])],
+  ['a table', `time,status\n${withTenth(1, ['FAILED', 'OK']).replaceAll(' ', ',')}`],
+])('counts two results with one time as two checks: %s', async (_, log) => {
+  const { imported } = await importLogText(log);
+  expect(imported).toMatchObject({ heard: 20, lost: 1 });
+});
+
+test.each([
+  ['an error after a success', withTenth(60, ['OK', 'FAILED']), { heard: 20, lost: 0 }],
+  [
+    'another success after a failure',
+    withTenth(60, ['FAILED', 'failover OK']).replaceAll(':00 ', ':00 10.0.0.1 '),
+    { heard: 19, lost: 1 },
+  ],
+])('refuses a second result that may be no check, or ignores that very line: %s', async (_, log, counts) => {
+  await expect(importLogText(log)).rejects.toMatchObject({ code: 'unread-input' });
+  const { imported } = await importLogText(log, { ignoreUnread: true });
+  expect(imported).toMatchObject(counts);
+});

@@ -21,6 +21,7 @@ import { CheckRoundDetector } from './status-rounds.ts';
 import { type StatusSenders, SubjectTally } from './status-senders.ts';
 import type { CheckOutcome } from './status-signs.ts';
 import { type StatusReport, toAddressName } from './status-text.ts';
+import { TiedCheckFilter } from './status-ties.ts';
 import type { NumberedLogLine } from './unused.ts';
 
 /** A log is recognized if this fraction of its timed lines, apart from remarks, has a result. A judgement call. */
@@ -34,6 +35,8 @@ const UNCLEAR_HINT = 'name the words that mean success with --up, or those that 
 const SEVERAL_HOSTS_HINT =
   'the line has several hosts or results: write one line per host, or pair each name with its result, as in "db1: UP | db2: DOWN"';
 const UNNAMED_HINT = 'name the host on every line, or keep the lines of one host with grep';
+const TIE_HINT =
+  'the check before has the same time but another result: remove the lines that are no checks, or name the host on every line';
 
 const statusLog: ImportFormat = {
   description:
@@ -69,7 +72,7 @@ const statusLog: ImportFormat = {
 };
 export default statusLog;
 
-type StoredCheck = readonly [source: NumberedLogLine, at: Ms, report: StatusReport];
+type StoredCheck = readonly [source: NumberedLogLine, at: Ms, resolution: Ms, report: StatusReport];
 
 class StatusLogReader {
   readonly #job: ImportJob;
@@ -111,7 +114,7 @@ class StatusLogReader {
       if (outcome !== 'unclear') this.#subjects.all.add(report);
       if (outcome !== 'unclear' && outcome !== 'answered') this.#subjects.explicit.add(report);
       this.#latencies.add(report, line.time);
-      this.#checks.push([line.source, line.time.at, report]);
+      this.#checks.push([line.source, line.time.at, line.time.resolution, report]);
       this.#lastOutcome = outcome;
     }
   }
@@ -155,14 +158,19 @@ class StatusLogReader {
     latencies: LatencyReader | undefined,
   ): Promise<NumberedLogLine | undefined> {
     const rounds = new CheckRoundDetector();
+    const ties = new TiedCheckFilter();
     let first: NumberedLogLine | undefined;
     for await (const checks of this.#checks.blocks()) {
-      for (const [source, at, report] of checks) {
+      for (const [source, at, resolution, report] of checks) {
         const outcome = this.#resolveOutcome(report, senders);
         const sender = this.#findSender(report, outcome, senders);
         if (outcome === 'unclear') this.#job.unused.addLine(source, true);
         else if (sender !== undefined) {
           const isLost = outcome === 'down';
+          if (!ties.accept(sender, { at, resolution, isLost, wording: report.wording })) {
+            this.#reject(source, TIE_HINT);
+            continue;
+          }
           rounds.add(sender, at, isLost, source);
           if (isLost) latencies?.addFailure(sender, 1000 * at);
           const written = chooseWholeLatency(report.latencies ?? []);
@@ -173,8 +181,6 @@ class StatusLogReader {
         else this.#job.unused.addLine(source, false);
       }
     }
-    for (const source of rounds.contradictions)
-      this.#reject(source, `the check before has the same time but another result: ${UNNAMED_HINT}`);
     if (rounds.backwardStep)
       this.#job.warn(
         `the time goes backwards at line ${rounds.backwardStep.line}, so the checks were sorted by time`,

@@ -20,8 +20,6 @@ interface LatestCheck {
 }
 
 export class CheckRoundDetector {
-  /** The checks that have the same sender and time as the one before, but another result. */
-  readonly contradictions: NumberedLogLine[] = [];
   /** The first check that is over a minute older than the one before, in a log that runs forwards. */
   backwardStep: NumberedLogLine | undefined;
   readonly #latest = new Map<string, LatestCheck>();
@@ -37,7 +35,6 @@ export class CheckRoundDetector {
     const disagrees = previous !== undefined && previous.isLost !== isLost;
     if (previous && this.#hasForwardStep && at < previous.at - MINUTE) this.backwardStep ??= source;
     this.#hasForwardStep ||= previous !== undefined && at > previous.at;
-    if (disagrees && step === 0) this.contradictions.push(source);
     if (disagrees && isInRound) this.#firstDisagreement ??= source;
     if (!isInRound) this.#longSteps++;
     else if (!previous.isInRound) this.#rounds++;

@@ -9,7 +9,8 @@ import {
   type UnixPingLine,
   unwrapIcmpSequence,
 } from './ping-lines.ts';
-import type { PingLogLine, PingRun, PingRunCollector } from './ping-runs.ts';
+import type { PingLogLine, PingRun, PingRunCollector, PingRunSummary } from './ping-runs.ts';
+import { isSummaryOfRun } from './ping-summary.ts';
 
 type LineOfKind<Kind> = Extract<UnixPingLine, { readonly kind: Kind }>;
 
@@ -122,17 +123,39 @@ export class UnixPingReader {
     const label = /^\W*([\w.:-]*\w)\W*$/.exec(prefix)?.[1];
     const host = this.#hostOfSummary ?? label;
     this.#hostOfSummary = undefined;
-    const named = runs.findLatest(host);
-    const open = named && !named.summary ? named : runs.findOpenRun(undefined);
-    const run = open ?? runs.beginWithoutHeader(line, host);
-    run.host ??= host;
-    if (run.host !== label) runs.addPrefix(run, prefix, line);
     const summary = {
       transmitted: line.fields.seq(transmitted),
       received,
       total: total === undefined ? undefined : line.fields.time(total.replace(',', '.'), 'ms') / 1000,
     };
+    const named = runs.findLatest(host);
+    const open = named && !named.summary ? named : runs.findOpenRun(undefined);
+    const run =
+      open && !isSummaryOfRun(open, summary, line.stamp)
+        ? this.#beginAtStraySummary(summary, line, host ?? open.host)
+        : (open ?? runs.beginWithoutHeader(line, host));
+    if (!run) return;
+    run.host ??= host;
+    if (run.host !== label) runs.addPrefix(run, prefix, line);
     runs.addSummary(run, summary, line.fields);
+  }
+
+  /** Starts the run of a summary that does not fit the replies above it. Without a time, it is left unread. */
+  #beginAtStraySummary(
+    { transmitted, received, total = 0 }: PingRunSummary,
+    line: PingLogLine,
+    host: string | undefined,
+  ): PingRun | undefined {
+    const { stamp, source } = line;
+    if (!stamp) {
+      this.#job.unused.resolutionHint =
+        'the summary does not fit the replies above it: remove it, or write the time on each line';
+      this.#job.unused.addLine(source, received < transmitted);
+      return undefined;
+    }
+    const previous = this.#runs.current?.lastStamped?.stamp.at ?? Number.NEGATIVE_INFINITY;
+    const start = Math.min(stamp.at, Math.max(previous + stamp.resolution, stamp.at - 1000 * total));
+    return this.#runs.beginWithoutHeader({ ...line, stamp: { ...stamp, at: start } }, host);
   }
 
   /** Returns whether a reply starts a new run: its number was answered before, or is too low to be late. */
