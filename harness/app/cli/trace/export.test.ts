@@ -112,3 +112,20 @@ test('rejects an unknown format or link before writing', async () => {
   );
   expect(readdirSync(cwd)).toEqual(['two.fltrace']);
 });
+
+test.each([
+  ['table.CSV', [], 'csv'],
+  ['table.parquet', [], 'parquet'],
+  ['copy', [], 'fltrace'],
+  ['table.txt', ['--to', 'csv'], 'csv'],
+  ['table.xlsx', [], undefined],
+])('the ending of %s chooses the format, unless --to does', async (out, flags, format) => {
+  const cwd = createTestFolder();
+  writeTestTrace(join(cwd, 'two.fltrace'), two);
+  const { exitCode, stdout } = await flatline(
+    ['trace', 'export', 'two.fltrace', '-o', out, '--json', ...flags],
+    { cwd },
+  );
+  expect(exitCode === 64 ? undefined : JSON.parse(stdout).format).toBe(format);
+  expect(existsSync(join(cwd, out))).toBe(format !== undefined);
+});

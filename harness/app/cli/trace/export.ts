@@ -25,6 +25,7 @@ import {
 import { runInterruptibly, type Terminal } from '../terminal.ts';
 
 const FORMAT_NAMES = Object.keys(exportFormats) as ExportFormatName[];
+const OTHER_FORMAT_ENDING = /\.(?:tsv|txt|xlsx?|jsonl?|ndjson|np[yz]|pq|arrow|feather|(?:csv|tsv)\.\w+)$/;
 
 const HELP = `
 Formats:
@@ -41,7 +42,12 @@ export function exportCommand(terminal: Terminal) {
   return new Command('export')
     .description('Export a trace for sharing, or as a table for other tools')
     .argument('<trace>', 'trace file, run id or "latest"')
-    .addOption(new Option('--to <format>', 'output format').choices(FORMAT_NAMES).default('fltrace' as const))
+    .addOption(
+      new Option(
+        '--to <format>',
+        'output format (default: from the ending of --out, or else fltrace)',
+      ).choices(FORMAT_NAMES),
+    )
     .option('-o, --out <path>', 'output path (default: named after the trace, in the current directory)')
     .option('--link <from-to>', 'export only this link, such as n1-observer (default: all)')
     .option('--trial <number>', 'export only this trial of a scenario (default: all)', wholeNumberParser(1))
@@ -51,7 +57,9 @@ export function exportCommand(terminal: Terminal) {
     .option('--no-config', NO_CONFIG_FLAG_HELP)
     .option('--json', 'print a summary as JSON')
     .addHelpText('after', HELP)
-    .action(async (named, { to, out, link, trial, anonymous: isAnonymous, force = false, config, json }) => {
+    .action(async (named, options) => {
+      const { out, link, trial, anonymous: isAnonymous, force = false, config, json } = options;
+      const to = options.to ?? inferFormat(out);
       const source = requireSingleTrace(
         named,
         resolveTracePaths(named, resolveRunsFolder(await loadConfigFromFlag(config))),
@@ -86,6 +94,22 @@ export function exportCommand(terminal: Terminal) {
         : escapeForTerminal(`wrote ${escapeToSingleLine(path)}: ${heard} heartbeats received, ${lost} lost`);
       terminal.print(summary);
     });
+}
+
+/** Returns the format that the ending of a path names. Throws for the ending of a table that flatline cannot write. */
+function inferFormat(path = ''): ExportFormatName {
+  const name = basename(path).toLowerCase();
+  const named = FORMAT_NAMES.find((format) => name.endsWith(exportFormats[format].ending));
+  if (named) return named;
+  if (!OTHER_FORMAT_ENDING.test(name)) return 'fltrace';
+  throw new FlatlineError(
+    'missing-value',
+    `no format has the ending of ${escapeToSingleLine(basename(path))}`,
+    {
+      where: 'flag --out',
+      fix: `choose a format with --to (${FORMAT_NAMES.join(', ')})`,
+    },
+  );
 }
 
 function requireSingleTrace(named: string, paths: readonly string[]): string {

@@ -182,7 +182,7 @@ function describeLossBursts({ bursts }: LinkInfo): string[] {
     .filter(({ length }) => length > 1)
     .map(
       ({ link, length, sentAt }) =>
-        `${length} lost at ${formatDuration(sentAt)} on ${escapeForTerminal(link)}`,
+        `${length} lost at ${formatDuration(sentAt)} on ${escapeForTerminal(link).replaceAll('\n', ' ')}`,
     );
   return [
     ...wrapWithPrefix(

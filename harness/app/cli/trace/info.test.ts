@@ -213,3 +213,19 @@ prop.prop([fc.integer({ min: 1, max: 1000 }), fc.integer({ min: 1001, max: 10_00
     expect(numbers.length).toBeLessThan(12);
   },
 );
+
+test('a newline in the name of a peer starts no line of the import or the summary', async () => {
+  const rows = ['"a\nb"', 'c'].flatMap((peer) =>
+    [0, 1, 2, 7, 8, 9].map((seq) => `${peer},${seq},${1000 * seq},${1000 * seq + 1}`),
+  );
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'x.csv'), `peer,seq,sent_ms,arrived_ms\n${rows.join('\n')}\n`);
+  for (const args of [
+    ['import', 'x.csv'],
+    ['info', 'x.fltrace'],
+  ]) {
+    const { exitCode, stdout, stderr } = await flatline(['trace', ...args], { cwd });
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout + stderr).not.toContain('a\nb');
+  }
+});
