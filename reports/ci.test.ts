@@ -119,6 +119,17 @@ describe('github', () => {
     );
   });
 
+  test('escapes control characters, and names no file for a check from a flag', async () => {
+    const scenarios = SAMPLE_RESULT_WITH_CHECKS.scenarios.map((scenario) => ({
+      ...scenario,
+      checks: scenario.checks.map((check) => ({ ...check, where: 'flag --threshold', why: '\u001b[31mred' })),
+    }));
+    const text = (await linesOf({ ...SAMPLE_RESULT_WITH_CHECKS, scenarios })).join('\n');
+    expect(text).toContain('::error title=FAIL crash');
+    expect(text).toContain('\\u001b[31mred');
+    expect(text).not.toContain('\u001b');
+  });
+
   test('converts paths of a project in a subfolder of the repository', async () => {
     const { stdout } = await renderReportFiles(buildRunReport(SAMPLE_RESULT_WITH_CHECKS), ['github'], {
       pathOf: (file) => `packages/a/${file}`,

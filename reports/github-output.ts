@@ -1,4 +1,6 @@
 /** Formats annotations and job summaries within the limits of GitHub Actions. */
+import { extname } from 'node:path';
+import { escapeControlCharacters } from '../harness/base/util/escape.ts';
 import type { RenderOptions } from './define.ts';
 import { renderMarkdownReport } from './markdown.ts';
 import type { Report } from './model.ts';
@@ -60,7 +62,8 @@ function formatWorkflowCommand(
   pathOf: (file: string) => string,
   { kind, title, message, at }: Annotation,
 ): string {
-  const place = at && { ...at, file: pathOf(at.file) };
+  // A check or a scenario can also come from a flag or from `run()`, which GitHub cannot point to.
+  const place = at && extname(at.file) !== '' ? { ...at, file: pathOf(at.file) } : undefined;
   const properties = Object.entries({ ...place, title }).map(
     ([name, value]) => `${name}=${escapeProperty(value)}`,
   );
@@ -88,7 +91,7 @@ function truncateMessage(message: string): string {
 }
 
 function escapeMessage(text: string): string {
-  return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+  return escapeControlCharacters(text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A'));
 }
 
 function escapeProperty(text: string): string {

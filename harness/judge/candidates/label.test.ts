@@ -15,3 +15,10 @@ test.each([
   expect(parts.params).toEqual(params);
   expect([parts.name, ...parts.params].join(' ')).toBe(label);
 });
+
+test('a value that looks like a parameter stays whole', () => {
+  const params = { tag: 'eu zone=b', zone: 'c', timeout: 1000 };
+  expect(
+    splitLabelIntoNameAndParams({ label: 'mine tag=eu zone=b zone=c timeout=1s', params }).params,
+  ).toEqual(['tag=eu zone=b', 'zone=c', 'timeout=1s']);
+});

@@ -21,12 +21,23 @@ export function formatConfigurationLabel(name: string, params: WrittenParams): s
 export function splitLabelIntoNameAndParams({
   label,
   detector,
-}: Pick<Candidate, 'label'> & Partial<Pick<Candidate, 'detector'>>): {
+  params: values = {},
+}: Pick<Candidate, 'label'> & Partial<Pick<Candidate, 'detector' | 'params'>>): {
   readonly name: string;
   readonly params: readonly string[];
 } {
   // The detector's known name is removed first, because the name itself may look like a parameter.
   const knownName = detector !== undefined && `${label} `.startsWith(`${detector} `) ? detector : '';
-  const [name = '', ...params] = label.slice(knownName.length).split(/ (?=[^\s=]+=)/);
+  const [name = '', ...fragments] = label.slice(knownName.length).split(/ (?=[^\s=]+=)/);
+  // A value can look like a parameter too, as in `tag=eu zone=b`.
+  const texts = Object.entries(values).flatMap(([key, value]) =>
+    typeof value === 'string' ? `${key}=${value} ` : [],
+  );
+  const params: string[] = [];
+  for (const fragment of fragments) {
+    const joined = `${params.at(-1)} ${fragment}`;
+    if (texts.some((text) => text.startsWith(`${joined} `))) params[params.length - 1] = joined;
+    else params.push(fragment);
+  }
   return { name: knownName + name, params };
 }

@@ -109,7 +109,8 @@ test('warns if a detector suspects live peers all the time', async () => {
   const [row] = result.rows;
   // Each of the three links has one suspicion that never ends.
   expect(row!.metrics).toMatchObject({ false_positives: { value: 3 }, query_accuracy: { value: 0 } });
-  expect(result.warnings.map(({ id }) => id)).toContain('never-trusted');
+  // A built-in detector has no bug to look for.
+  expect(result.warnings.find(({ id }) => id === 'never-trusted')!.advice).not.toContain('detectors check');
 });
 
 test('observed time is the sum over all pairs', async () => {

@@ -121,6 +121,7 @@ describe('a setting', () => {
     expect(settingsOf(only)).toStrictEqual([
       {
         ...row.figures,
+        params: row.params,
         rateUnit: 'hour',
         phases: [],
         label: 'fixed timeout=1s',
