@@ -51,7 +51,7 @@ test('an inconclusive check is named, with its reason and what would decide it',
 
 test('a pause of the observer is one incident in the cluster', async () => {
   const faults = ['--fault', 'pause:for=1m,node=observer,every=1h', '--nodes', '10', '--interval', '10s'];
-  const { text } = await run([...faults, '--simulate', '1s', '-d', 'fixed:30s']);
+  const { text } = await run([...faults, '--simulate', '10h', '-d', 'fixed:30s']);
   expect(text).toMatch(/ 100 one in (60 min|1 h) /);
 });
 

@@ -178,3 +178,14 @@ faults: [{ fault: crash, node: senders, at: 30m }]`,
   const [, median] = /a 10 s interval gives a p50 of ([\d.]+) s/.exec(ofFile);
   expect(Math.abs(median - 25)).toBeLessThan(1);
 });
+
+test('runs whose lengths shorten their trials differently are compared', async () => {
+  const cwd = createTestFolder();
+  for (const length of ['5m', '20m'])
+    await run(
+      `run --fault loss:20% pause:1s,every=1m -d fixed:3s --seed 1 --simulate ${length} --name ${length}`,
+      cwd,
+    );
+  const { stdout, stderr } = await flatline(['compare', '5m', '20m'], { cwd });
+  expect(stdout, stderr).toContain('unpaired');
+});

@@ -1,5 +1,6 @@
 /** Reads the options of a run, such as `--fault` and `--nodes`, that describe a scenario instead of naming one. */
 
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Rate } from '../../base/util/rate.ts';
 import { isYamlOrJsonPath } from '../../base/util/source-file.ts';
@@ -26,6 +27,7 @@ interface SelectionFlags extends ScenarioFlags {
   readonly simulate?: unknown;
   readonly observe?: unknown;
   readonly trials?: number | undefined;
+  readonly fit?: unknown;
   readonly budget?: Rate | undefined;
   readonly imposed?: readonly SharedThresholds[] | undefined;
   readonly suite?: string | undefined;
@@ -46,6 +48,7 @@ export async function readScenarioFlags(
       hasExplicitLength: [flags.simulate, flags.observe, flags.trials].some(
         (value) => typeof value === 'number',
       ),
+      observe: findSimulatedLength(flags),
       hasClusterLimit: hasClusterLimit(flags),
     });
   const { name, alternative } = conflict;
@@ -90,4 +93,10 @@ async function suggestEditing(scenario: string): Promise<string> {
   const path = await resolveScenarioPath(scenario);
   if (!isBuiltInScenarioFile(path)) return `edit the faults, \`topology\` and \`heartbeat\` of ${scenario}`;
   return `edit a copy: ${formatCopyCommand(await readScenarioName(path))}`;
+}
+
+/** Undefined with `--fit`, whose tuning trials are copies of the scenario and need their full length. */
+function findSimulatedLength({ simulate, observe, fit }: SelectionFlags): Ms | undefined {
+  if (simulate === undefined || fit) return undefined;
+  return [simulate, observe].find((value) => typeof value === 'number');
 }

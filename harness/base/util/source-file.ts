@@ -17,6 +17,7 @@ import { type ErrorCode, FlatlineError } from './errors.ts';
 import { escapeForTerminal, escapeToSingleLine } from './escape.ts';
 import { formatKeyPath, type ValidationProblem } from './problems.ts';
 import { formatOmittedCount, MAX_LISTED_PROBLEMS } from './text.ts';
+import { findAliasError, type YamlError } from './yaml-aliases.ts';
 
 /** The parsed contents of a scenario or config file, with what is needed to point errors at a position. */
 export interface ParsedSourceFile {
@@ -80,7 +81,8 @@ export function parseYamlSource(
       formatExcerpt(file, lines, counter.linePos(error.offset), error.message),
     );
   const locate = (problem: ValidationProblem) => counter.linePos(findProblemOffset(document, problem));
-  return { file, value: document.toJS(), locate, lines, errorCode };
+  // `findAliasError` has applied a more generous limit than the parser's own.
+  return { file, value: document.toJS({ maxAliasCount: -1 }), locate, lines, errorCode };
 }
 
 /** Wraps the default export of a TypeScript or JavaScript file as a source without line positions. */
@@ -204,11 +206,6 @@ function findPair(map: unknown, key: string | number): Pair<Scalar> | undefined 
   return pairsByKey.get(map)!.get(key);
 }
 
-interface YamlError {
-  readonly offset: number;
-  readonly message: string;
-}
-
 /**
  * Clearer messages for common YAML errors, matched against the parser's code and message. The first match
  * wins.
@@ -245,7 +242,7 @@ function findSyntaxError(document: Document, start: string): YamlError | undefin
     return { offset: first.pos[0], message };
   }
   if (document.contents === null) return { offset: 0, message: `the file is empty: start with "${start}"` };
-  return findUnknownAlias(document);
+  return findAliasError(document);
 }
 
 /** Finds the first duplicate key. The parser's own check takes quadratic time. */
@@ -262,21 +259,4 @@ function findDuplicateKey(document: Document): YamlError | undefined {
     },
   });
   return Number.isFinite(offset) ? { offset, message: 'duplicate key' } : undefined;
-}
-
-/**
- * Finds an alias `*name` without a preceding anchor `&name`. The parser accepts such an alias, but it has no
- * value.
- */
-function findUnknownAlias(document: Document): YamlError | undefined {
-  let error: YamlError | undefined;
-  visit(document, {
-    Alias(_, alias) {
-      if (alias.resolve(document)) return undefined;
-      const message = `unknown alias *${alias.source}: there is no &${alias.source} before it`;
-      error = { offset: alias.range?.[0] ?? 0, message };
-      return visit.BREAK;
-    },
-  });
-  return error;
 }

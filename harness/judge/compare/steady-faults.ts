@@ -6,8 +6,8 @@ import { hashJson } from '../../base/util/hash.ts';
 
 /**
  * Returns a hash of the faults of a scenario that was built from flags, whose phase lengths follow the
- * heartbeat interval. Returns undefined for other scenarios, and if a fault comes at a fixed time, because
- * its rate then depends on the length of its phase.
+ * heartbeat interval and the simulated time. Returns undefined for other scenarios, and if a fault comes at a
+ * fixed time, because its rate then depends on the length of its phase.
  */
 export function hashSteadyFaults({ name, faults }: ScenarioResult): string | undefined {
   return name === AD_HOC_SCENARIO_NAME && faults?.every(isSteady) ? hashJson(faults) : undefined;

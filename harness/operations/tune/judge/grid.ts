@@ -9,7 +9,7 @@ import { formatDetectorFlagProblem, type ValidationProblem } from '../../../base
 import { formatProblemList } from '../../../base/util/text.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import { formatWrittenParams } from '../../../judge/candidates/label.ts';
-import { type CandidateSpec, expandDetectorPreset } from '../../../judge/candidates/lineups.ts';
+import { type CandidateSpec, countConfigurations, expandDetectorPreset } from '../../../judge/candidates/lineups.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
 import {
   formatDetectorParamValues,
@@ -158,6 +158,9 @@ function buildModelGrid(use: CandidateSpec, title: string, models: readonly Cand
 
 type Params = Readonly<Record<string, unknown>>;
 
+/** The most combinations of one detector's parameters, each of which is a replay of the whole trace. */
+export const MAX_GRID_COMBINATIONS = 10_000;
+
 /**
  * Expands one detector into its grids of configurations.
  * @param minPoints the minimum number of points per curve, if the detector has a curve
@@ -209,6 +212,13 @@ async function expandDetector(
     title: definition.title,
     setting: formatParams(params, names, ' '),
   });
+  const count = countConfigurations([{ grid: Object.fromEntries(others) }]);
+  if (count > MAX_GRID_COMBINATIONS)
+    throw new FlatlineError(
+      'too-large',
+      `the grid of ${use.use} has ${count} combinations (maximum: ${MAX_GRID_COMBINATIONS})`,
+      { fix: 'list fewer values in its `grid`, or set some parameters to one value' },
+    );
   const combinations = cartesianProduct(first.params, others);
   if (varied === undefined) {
     const settings = combinations.map((params) => setting(params, chosen));

@@ -127,3 +127,25 @@ test('a live run refuses a model that would take hours, and names its scale', as
   const { candidates } = await planModels(['system:grpc:Time=250s,scale=0.001'], 'live');
   expect(candidates).toMatchObject([{ interval: 250 }]);
 });
+
+const ONE_MINUTE = { hasExplicitLength: true, observe: 60_000, hasClusterLimit: false };
+
+test.each([
+  ['loss:2%', '1m', false],
+  ['pause:for=2s,every=5m', '5m', true],
+  ['pause:for=2s,every.mean=1m', '10m', true],
+  ['pause:for=2s,at=10s', '1h', true],
+])('a minute of %s is a trial of %s, and says so if that is longer', async (fault, length, isSaid) => {
+  const { source, notices } = await buildScenarioFromFlags({ fault: [fault] }, 'simulated', ONE_MINUTE);
+  expect(source.value.phases[0].for).toBe(length);
+  expect(notices.some((notice) => notice.startsWith(`observing ${length} instead of 1m`))).toBe(isSaid);
+});
+
+test.each([
+  ['pause:for=100ms,every=2s', 50],
+  ['pause:for=100ms,every=10m', undefined],
+  ['pause:for=100ms,every=2s,node=observer', undefined],
+])('an explicit length samples a fleet only if its faults are too many: %s', async (fault, sample) => {
+  const { source } = await buildScenarioFromFlags({ fault: [fault], nodes: 5000 }, 'simulated', ONE_MINUTE);
+  expect(source.value.topology.sample).toBe(sample);
+});
