@@ -1,78 +1,139 @@
 /** Tracks when each protocol message was sent and whether it arrived, while a trial is recorded. */
 import type { Ms, NodeId } from '../base/model/cluster.ts';
-import { sumBy } from '../base/stats/arrays.ts';
+import { sum, sumBy } from '../base/stats/arrays.ts';
 import { dropUnusedIncarnationColumn, SharedColumnAllocator } from './rows.ts';
 import type { LinkMessages } from './trace.ts';
 
-/** The messages that one incarnation of a sender sent on a link, in send order. */
-interface IncarnationMessages {
-  readonly incarnation: number;
-  readonly at: Ms[];
-  /** The first arrival time of each message, or NaN if it never arrived. */
-  readonly arrival: Ms[];
-}
+const NO_STREAM = -1;
 
-/** Logs the send and arrival times of protocol messages. Nodes are identified by their index in the plan. */
+/**
+ * Logs the send and arrival times of protocol messages. Nodes are identified by their index in the plan.
+ *
+ * A *stream* is what one incarnation of a sender sent on one link. Gossip visits tens of thousands of them in
+ * random order, so messages are only appended to flat columns, and sorted by stream at the end.
+ */
 export class MessageLog {
   readonly #size: number;
-  /** The sent messages, keyed by `from * size + to`, with one entry per incarnation of the sender. */
-  readonly #links = new Map<number, IncarnationMessages[]>();
+  /** The latest stream of each pair, at `from * size + to`. */
+  readonly #latestStream: Int32Array;
+  /** The pairs, in the order of their first message. */
+  readonly #pairs: number[] = [];
+  /** `previous` is the earlier stream of the same pair. */
+  readonly #streams = { incarnation: [] as number[], previous: [] as number[], length: [] as number[] };
+  readonly #sends = { stream: [] as number[], at: [] as Ms[] };
+  readonly #arrivals = { stream: [] as number[], messageNumber: [] as number[], at: [] as Ms[] };
 
   /** @param size the number of nodes */
   constructor(size: number) {
     this.#size = size;
+    this.#latestStream = new Int32Array(size * size).fill(NO_STREAM);
   }
 
   /** Logs a sent message and returns its number, which counts from 0 for each link and incarnation. */
   sent(from: number, to: number, incarnation: number, at: Ms): number {
     const pair = from * this.#size + to;
-    const lives = this.#links.get(pair) ?? [];
-    if (lives.length === 0) this.#links.set(pair, lives);
-    let life = lives.at(-1);
-    if (life?.incarnation !== incarnation) {
-      life = { incarnation, at: [], arrival: [] };
-      lives.push(life);
+    const streams = this.#streams;
+    let stream = this.#latestStream[pair]!;
+    if (stream === NO_STREAM) this.#pairs.push(pair);
+    if (stream === NO_STREAM || streams.incarnation[stream] !== incarnation) {
+      streams.incarnation.push(incarnation);
+      streams.previous.push(stream);
+      stream = streams.length.push(0) - 1;
+      this.#latestStream[pair] = stream;
     }
-    life.arrival.push(Number.NaN);
-    return life.at.push(at) - 1;
+    this.#sends.stream.push(stream);
+    this.#sends.at.push(at);
+    return streams.length[stream]!++;
   }
 
   /** Logs the arrival of a message. Duplicates are ignored. */
   arrived(from: number, to: number, incarnation: number, messageNumber: number, at: Ms): void {
-    const life = this.#links.get(from * this.#size + to)?.find((entry) => entry.incarnation === incarnation);
-    if (life && Number.isNaN(life.arrival[messageNumber])) life.arrival[messageNumber] = at;
+    const streams = this.#streams;
+    let stream = this.#latestStream[from * this.#size + to] ?? NO_STREAM;
+    while (stream !== NO_STREAM && streams.incarnation[stream] !== incarnation)
+      stream = streams.previous[stream]!;
+    if (stream === NO_STREAM || messageNumber >= streams.length[stream]!) return;
+    this.#arrivals.stream.push(stream);
+    this.#arrivals.messageNumber.push(messageNumber);
+    this.#arrivals.at.push(at);
   }
 
   messages(nodes: readonly NodeId[]): LinkMessages[] {
-    const allLives = [...this.#links.values()].flat();
-    const heardRows = sumBy(allLives, ({ arrival }) => arrival.filter((at) => at >= 0).length);
-    const rows = sumBy(allLives, ({ at }) => at.length);
-    const restarts = allLives.some(({ incarnation }) => incarnation > 0);
-    const columns = new SharedColumnAllocator(heardRows, rows - heardRows, restarts);
-    return [...this.#links].map(([pair, lives]): LinkMessages => {
-      const arrivals = lives.flatMap(({ arrival }) => arrival);
-      const heard = columns.heard(arrivals.filter((at) => at >= 0).length);
-      const lost = columns.lost(arrivals.length - heard.at.length);
+    const { incarnation, length } = this.#streams;
+    const { firstRow, sentAt, arrivedAt, heardCounts } = this.#sortByStream();
+    const heardRows = sum(heardCounts);
+    const restarts = incarnation.some((number) => number > 0);
+    const columns = new SharedColumnAllocator(heardRows, sentAt.length - heardRows, restarts);
+    return this.#pairs.map((pair): LinkMessages => {
+      const streams = this.#listStreams(pair);
+      const heard = columns.heard(sumBy(streams, (stream) => heardCounts[stream]!));
+      const lost = columns.lost(sumBy(streams, (stream) => length[stream]!) - heard.at.length);
       let nextHeard = 0;
       let nextLost = 0;
-      for (const { incarnation, at, arrival } of lives) {
-        at.forEach((sentAt, messageNumber) => {
-          const arrivedAt = arrival[messageNumber]!;
-          if (Number.isNaN(arrivedAt)) {
+      for (const stream of streams) {
+        for (let messageNumber = 0; messageNumber < length[stream]!; messageNumber++) {
+          const row = firstRow[stream]! + messageNumber;
+          if (Number.isNaN(arrivedAt[row])) {
             lost.seq[nextLost] = messageNumber;
-            lost.sentAt[nextLost++] = sentAt;
-            return;
+            lost.sentAt[nextLost++] = sentAt[row]!;
+            continue;
           }
-          heard.at[nextHeard] = arrivedAt;
+          heard.at[nextHeard] = arrivedAt[row]!;
           heard.seq[nextHeard] = messageNumber;
-          heard.sentAt[nextHeard] = sentAt;
-          if (heard.incarnation) heard.incarnation[nextHeard] = incarnation;
+          heard.sentAt[nextHeard] = sentAt[row]!;
+          if (heard.incarnation) heard.incarnation[nextHeard] = incarnation[stream]!;
           nextHeard++;
-        });
+        }
       }
       const from = nodes[Math.floor(pair / this.#size)]!;
       const to = nodes[pair % this.#size]!;
       return { link: { from, to }, heard: dropUnusedIncarnationColumn(heard), lost };
     });
   }
+
+  /** Returns the streams of a pair, oldest first. */
+  #listStreams(pair: number): number[] {
+    const streams: number[] = [];
+    for (
+      let stream = this.#latestStream[pair]!;
+      stream !== NO_STREAM;
+      stream = this.#streams.previous[stream]!
+    )
+      streams.unshift(stream);
+    return streams;
+  }
+
+  #sortByStream(): SortedMessages {
+    const { length } = this.#streams;
+    const sends = this.#sends;
+    const arrivals = this.#arrivals;
+    const firstRow = new Uint32Array(length.length);
+    for (let stream = 1; stream < length.length; stream++)
+      firstRow[stream] = firstRow[stream - 1]! + length[stream - 1]!;
+
+    const sentAt = new Float64Array(sends.at.length);
+    const nextRow = firstRow.slice();
+    for (let i = 0; i < sentAt.length; i++) sentAt[nextRow[sends.stream[i]!]!++] = sends.at[i]!;
+
+    const arrivedAt = new Float64Array(sentAt.length).fill(Number.NaN);
+    const heardCounts = new Uint32Array(length.length);
+    for (let i = 0; i < arrivals.at.length; i++) {
+      const stream = arrivals.stream[i]!;
+      const row = firstRow[stream]! + arrivals.messageNumber[i]!;
+      if (!Number.isNaN(arrivedAt[row])) continue;
+      arrivedAt[row] = arrivals.at[i]!;
+      heardCounts[stream]!++;
+    }
+    return { firstRow, sentAt, arrivedAt, heardCounts };
+  }
+}
+
+/** The messages with one row each, by stream and then in send order. */
+interface SortedMessages {
+  readonly firstRow: Uint32Array;
+  readonly sentAt: Float64Array;
+  /** The first arrival time of each message, or NaN if it never arrived. */
+  readonly arrivedAt: Float64Array;
+  /** How many messages of each stream arrived. */
+  readonly heardCounts: Uint32Array;
 }
