@@ -22,6 +22,9 @@ const FAILURE =
  * and 0, and any other text becomes NaN.
  */
 export function parseCellNumber(cell: string): number {
+  // Fast path: nearly all cells are plain numbers, or empty.
+  if (/^\d+(?:\.\d+)?$/.test(cell)) return Number(cell);
+  if (cell === '') return Number.NaN;
   const digits = QUANTITY.exec(cell.normalize('NFKC'))?.[1]?.replaceAll(/[' ]/g, '');
   if (digits === undefined) return TRUE_WORD.test(cell) ? 1 : FALSE_WORD.test(cell) ? 0 : Number.NaN;
   // The last point or comma is the decimal separator, unless it occurs more than once.

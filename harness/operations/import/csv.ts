@@ -1,6 +1,5 @@
-import { pipeline } from 'node:stream/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { CsvError, parse } from 'csv-parse';
+import { CsvError } from 'csv-parse';
 import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { unescapeCsvFormula } from '../../base/util/escape.ts';
@@ -18,6 +17,7 @@ import {
   parseCsvHeader,
   REQUIRED_CSV_COLUMNS,
 } from './csv-header.ts';
+import { forEachCsvRecord } from './csv-records.ts';
 import { isTimeWithoutZone } from './daylight-saving.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
 import { LineFieldParser, type TimeUnit } from './lines.ts';
@@ -27,7 +27,6 @@ import { inferNominalInterval } from './schedule.ts';
 import { createRedactingRowFormatter } from './secret-cells.ts';
 import { TimestampConsistencyChecker } from './timestamps.ts';
 
-const MAX_RECORD_SIZE = 65_536;
 /** The number of leading records that are buffered to detect the header and the number format. */
 const SAMPLED_RECORDS = 1000;
 
@@ -41,21 +40,8 @@ const csv: ImportFormat = {
     const unrelatedClocks = job.options.clocks === 'unrelated';
     const separator = detectCsvSeparator(job.log.head) ?? detectNumberTableSeparator(job.log.head) ?? ',';
     const reader = new RecordReader(job, unrelatedClocks, separator);
-    const parser = parse({
-      delimiter: separator,
-      record_delimiter: ['\r\n', '\n'],
-      relax_column_count: true,
-      // A title above the table can contain quotes anywhere.
-      relax_quotes: true,
-      skip_empty_lines: true,
-      max_record_size: MAX_RECORD_SIZE,
-      on_record: (record: string[], { lines }) => {
-        reader.add(record, lines);
-        return undefined;
-      },
-    });
     try {
-      await pipeline(job.log.bytes, parser, drain);
+      await forEachCsvRecord(job.log.bytes, separator, (record, line) => reader.add(record, line));
       reader.end();
     } catch (error) {
       if (error instanceof CsvError) throw reader.syntaxError(error);
@@ -75,10 +61,6 @@ const csv: ImportFormat = {
   },
 };
 export default csv;
-
-async function drain(records: AsyncIterable<unknown>): Promise<void> {
-  for await (const _ of records);
-}
 
 type NumberedRecord = readonly [record: readonly string[], line: number];
 

@@ -1,0 +1,37 @@
+import { Readable } from 'node:stream';
+import { parse } from 'csv-parse/sync';
+import { expect, test } from 'vitest';
+import { fc } from '../../dev/testing/scenarios.ts';
+import { forEachCsvRecord } from './csv-records.ts';
+
+const OPTIONS = {
+  record_delimiter: ['\r\n', '\n'],
+  relax_column_count: true,
+  relax_quotes: true,
+  skip_empty_lines: true,
+  info: true,
+};
+const piece = fc.constantFrom('1', 'ä€', ' ', ',', ',', '\n', '\n', '\r\n', 'a,b\n', '\r', '"', '"x,\ny"');
+
+async function readInChunks(text, size) {
+  const bytes = Buffer.from(text);
+  const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) =>
+    bytes.subarray(i * size, (i + 1) * size),
+  );
+  const records = [];
+  await forEachCsvRecord(Readable.from(chunks), ',', (record, line) => records.push([record, line]));
+  return records;
+}
+
+test('gives the records, lines and errors of the parser alone, however the file is cut into chunks', async () => {
+  const readWhole = async (text) => parse(text, OPTIONS).map(({ record, info }) => [record, info.lines]);
+  const property = fc.asyncProperty(
+    fc.array(piece, { maxLength: 14 }),
+    fc.integer({ min: 1, max: 9 }),
+    async (pieces, size) => {
+      const text = pieces.join('');
+      expect(await readInChunks(text, size).catch(String)).toEqual(await readWhole(text).catch(String));
+    },
+  );
+  await fc.assert(property, { seed: 1, numRuns: 500 });
+});
