@@ -7,6 +7,7 @@ import { verdictPageCss } from '../programs/html/verdicts/style.ts';
 import { isVerdictRun } from '../run-kind.ts';
 import { renderSectionsPage } from './blocks.ts';
 import { renderHtmlDocument } from './document.ts';
+import { buildFittedBudgetVisibilityCss } from './run/fitted-budget-switch.ts';
 import { formatRunPageTitle, renderRunPage } from './run/index.ts';
 import { buildIntervalVisibilityCss } from './run/interval-switch.ts';
 import { clusterSizeInputScript } from './run/overhead/nodes.ts';
@@ -25,7 +26,11 @@ async function renderPage(report: Report): Promise<string> {
   const title = formatRunPageTitle(result);
   if (isVerdictRun(result))
     return renderHtmlDocument(title, await renderVerdictPage(report), failuresCss + verdictPageCss);
-  const css = runPageCss + buildIntervalVisibilityCss(result) + (result.failures ? failuresCss : '');
+  const css =
+    runPageCss +
+    buildIntervalVisibilityCss(result) +
+    buildFittedBudgetVisibilityCss(result) +
+    (result.failures ? failuresCss : '');
   return renderHtmlDocument(title, await renderRunPage(report), css, clusterSizeInputScript);
 }
 

@@ -69,7 +69,7 @@ export function defineFalsePositiveColumns(group: ScenarioGroup, findings: reado
   ];
 }
 
-function buildRateCell(configuration: ConfigurationSummary): TableCell {
+export function buildRateCell(configuration: ConfigurationSummary): TableCell {
   const { perHour, rateUnit, rows } = configuration;
   const isMixed = !perHour.isCalculated && rows.some(({ row }) => row.figures.perHour.isCalculated);
   const text = isMixed

@@ -74,7 +74,8 @@ export interface RunOptions {
    */
   readonly interval?: string | Ms | readonly (string | Ms)[] | undefined;
   /**
-   * The false-positive budget per link, such as `'1/month'`, or `'1/day per cluster'`. It selects the best
+   * The false-positive budget per link, such as `'1/month'`, or `'1/day per cluster'`. With `fit`, it can
+   * list several, as in `'1/h|1/day'`. It selects the best
    * configuration, and never fails the run (default: the threshold on `false_positive_rate`, or 1/h).
    */
   readonly budget?: string | undefined;

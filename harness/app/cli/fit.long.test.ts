@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
 import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+import { defineDetector, run } from '../../index.ts';
 
 skipOverheadMeasurement();
 
@@ -107,6 +108,76 @@ test('a project fits, and failures reproduce whether their threshold names a det
   expect(rerun.exitCode).toBe(1);
   expect(rerun.result.scenarios[0].rows).toEqual(result.scenarios[0].rows);
   expect(rerun.result.scenarios[0].checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail', 'fail']);
+});
+
+const OWN_MODULE = `import { defineDetector } from 'flatline';
+export default defineDetector({
+  name: 'own', params: { timeout: '150ms' }, create: ({ timeout }) => ({ heartbeat: (at) => at + timeout }),
+});`;
+
+test('the defaults of a module stand beside its fitted setting, and fail no check', async () => {
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'own.mjs'), OWN_MODULE);
+  const limit = ['--threshold', 'false_positive_rate < 100/h'];
+  const { result, exitCode, stdout } = await runIn(cwd, [...SHORT, ...limit, '--fit', '-d', './own.mjs']);
+  const [{ rows, checks, fit }] = result.scenarios;
+  expect(rows.map(({ label }) => label)).toEqual([fit.settings[0].label, 'own defaults']);
+  expect([rows[1].params.timeout, rows[1].figures.perHour.low > 100]).toEqual([150, true]);
+  expect([exitCode, checks.map(({ row }) => row)]).toEqual([0, [rows[0].label]]);
+  expect(stdout).toMatch(/^own .*\n +-d .*\nown defaults .* !/m);
+});
+
+test('run() finds a fitted detector by its definition, beside its defaults and another budget', async () => {
+  const own = defineDetector({
+    name: 'own',
+    params: { timeout: '150ms' },
+    create: ({ timeout }) => ({ heartbeat: (at) => at + timeout }),
+  });
+  const options = { scenario: 'lossy-link', simulate: true, trials: 8, jobs: 1, fit: true };
+  const result = await run({ ...options, detectors: [own], budget: '3000/h|100/h' });
+  const { settings, otherBudgets } = result.json.scenarios[0].fit;
+  const scenario = result.scenario('lossy-link');
+  expect(scenario.candidates.map(({ label }) => label)).toEqual([
+    settings[0].label,
+    otherBudgets[0].settings[0].label,
+  ]);
+  expect(result.candidate(own).label).toBe(settings[0].label);
+  expect(result.candidate('own defaults').falsePositives).toBeGreaterThan(
+    result.candidate(own).falsePositives,
+  );
+});
+
+test('several budgets get the settings and winners of separate fits, from one recording', async () => {
+  const cwd = createTestFolder();
+  const fitTo = (budget) =>
+    runIn(cwd, ['lossy-link', '--simulate', '--fit', '-d', 'fixed', 'chen:window=10', '--budget', budget]);
+  const listArguments = ({ settings }) => settings.map(({ argument }) => argument);
+  const loose = (await fitTo('1000/h')).result.scenarios[0].fit;
+  const strict = await fitTo('30/h');
+  const { result, text, stderr } = await fitTo('1000/h|30/h');
+  const both = result.scenarios[0].fit;
+  expect(listArguments(loose)).not.toEqual(listArguments(both));
+  expect(both.settings).toEqual(strict.result.scenarios[0].fit.settings);
+  expect(both.otherBudgets.map(({ budget }) => budget)).toEqual([1000]);
+  expect(both.otherBudgets[0].observedTime / loose.observedTime).toBeCloseTo(1);
+  expect(listArguments(both.otherBudgets[0])).toEqual(listArguments(loose));
+  expect(result.findings).toEqual(strict.result.findings);
+  expect(stderr.match(/on \d+ simulated trials/g)).toEqual(strict.stderr.match(/on \d+ simulated trials/g));
+  for (const argument of [loose, both].flatMap(listArguments)) expect(text).toContain(argument);
+  expect(text).toMatch(/Best at 1,?000\/h: fixed.* Best at 30\/h: fixed/);
+
+  await flatline(['report', 'out/latest', '--reporter', 'html'], { cwd });
+  const page = readFileSync(join(cwd, 'out/latest/report.html'), 'utf8');
+  const rankings = [
+    ...page.matchAll(/<div data-fitted="0\.(\d)">(?:(?!data-fitted).)*?(fixed:timeout=\d+ms)/gs),
+  ];
+  const byButton = [loose, both].map(({ settings }, index) => [`${index}`, settings[0].argument]);
+  // Both the chart and the ranked table follow the buttons.
+  expect(rankings.map(([, index, argument]) => [index, argument])).toEqual([...byButton, ...byButton]);
+  expect(page).toMatch(/id="fitted:0\.0">1,?000\/h.*id="fitted:0\.1" checked>30\/h/);
+
+  const unfitted = await runIn(cwd, ['lossy-link', '--simulate', '--budget', '1000/h|30/h']);
+  expect([unfitted.exitCode, unfitted.stderr]).toEqual([64, expect.stringContaining('add --fit')]);
 });
 
 test('says what it could not fit, meet or prove', async () => {

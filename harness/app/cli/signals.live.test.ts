@@ -103,3 +103,25 @@ test('through npm, Ctrl-C saves the results too', async () => {
   expect((await endAfter(run as unknown as Run, 'SIGINT')).code).toBe(130);
   expect(readLatestResult(cwd).state).toBe('interrupted');
 });
+
+test('SIGTERM ends a fit whose detector is busy, and prints the best setting so far', async () => {
+  const cwd = createTestFolder();
+  // The search tries the second pace after it has found a setting with the first. Probes have no latency.
+  const detector = `import { writeFileSync } from 'node:fs';
+    import { defineDetector } from 'flatline';
+    export default defineDetector({
+      name: 'own',
+      params: { timeout: '1s', pace: 1 },
+      grid: () => ({ timeout: [1000, 4000], pace: [1, 2] }),
+      create: ({ timeout, pace }) => ({ heartbeat(at, seq, sentAt) {
+        if (pace === 2 && at - sentAt > 500) for (writeFileSync('busy', ''); ; );
+        return at + timeout;
+      } }),
+    });`;
+  writeFileSync(join(cwd, 'own.mjs'), detector);
+  const args = 'run --fault loss:2% latency:600ms --budget 10/h --fit --simulate -j 1 --quiet -d ./own.mjs';
+  const run = spawnFlatline(args.split(' '), { cwd, detached: true });
+  await expect.poll(() => existsSync(join(cwd, 'busy')), { timeout: 60_000 }).toBe(true);
+  expect((await endAfter(run, 'SIGTERM')).code).toBe(130);
+  expect((await run).stdout).toMatch(/unconfirmed.*\n {2}own: -d \S*own\.mjs:timeout=2\.\d+s/);
+});

@@ -4,7 +4,7 @@
  * schema for the config file. `--help` loads this file, so keep its imports light.
  */
 import * as z from 'zod';
-import { positiveRateSchema } from '../../base/util/rate.ts';
+import { budgetSchema } from '../../base/util/budgets.ts';
 import { duration, observedTimeSchema } from '../../base/util/unit-schemas.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
@@ -81,11 +81,11 @@ export const runOptionDefinitions = {
   budget: {
     flag: [
       '--budget <rate>',
-      'highest acceptable false-positive rate per link, such as 1/month, or for all links, such as "1/day per cluster". The fastest configuration within it is the best. It never fails the run (default: your threshold on false_positive_rate, or 1/h)',
+      'highest acceptable false-positive rate per link, such as 1/month, or for all links, such as "1/day per cluster". The fastest configuration within it is the best. It never fails the run. --fit takes several, such as "1/h|1/day" (default: your threshold on false_positive_rate, or 1/h)',
     ],
     ...forCodeAndProject(
-      positiveRateSchema,
-      'False-positive budget per link, such as `1/month`, or for all links, such as `1/day per cluster`. It chooses the best configuration, and never fails a run (default: the threshold on `false_positive_rate`, or 1/h).',
+      budgetSchema,
+      'False-positive budget per link, such as `1/month`, or for all links, such as `1/day per cluster`. It chooses the best configuration, and never fails a run. With `fit`, it can list several, such as `1/h|1/day` (default: the threshold on `false_positive_rate`, or 1/h).',
     ),
   },
   fit: {

@@ -1,6 +1,7 @@
 /** Reads, rounds and formats the values of a detector's parameters. */
 import * as z from 'zod';
 import type { DetectorDefinition } from '../../base/detector.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -81,3 +82,15 @@ function formatParamValue(value: unknown, unit: unknown): ParamText {
 
 /** The value of the `samples` parameter, which is the only parameter whose value is an object. */
 type SamplePolicy = { readonly keep: 'all' | 'unsuspected' | 'below' | 'clamped'; readonly limit?: Ms };
+
+/** Lists a candidate's setting, and that setting with each value of the grid that the user has not replaced. */
+export function listWrittenSettings(
+  definition: DetectorDefinition,
+  { params, writtenParams = {} }: Pick<Candidate, 'params' | 'writtenParams'>,
+  interval: Ms,
+): Candidate['params'][] {
+  const changes = Object.entries(readDetectorGrid(definition, interval))
+    .filter(([param]) => !(param in writtenParams))
+    .flatMap(([param, values]) => values.map((value) => ({ ...params, [param]: value })));
+  return [params, ...changes];
+}

@@ -2,6 +2,7 @@
  * The false-positive budget: how many false positives per link-hour a configuration may have and still be
  * chosen.
  */
+import { findOtherBudget } from '../../base/fit.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
@@ -30,6 +31,11 @@ export function resolveFalsePositiveBudget({
 /** Returns the budget by which planned scenarios will be ranked. */
 export function resolvePlannedBudget(scenarios: readonly PlannedScenario[]): number {
   return chooseBudget(scenarios, listPlannedRateLimits);
+}
+
+/** Returns the budget by which one row will be ranked, which differs in a fit to several budgets. */
+export function resolvePlannedRowBudget(planned: PlannedScenario, label: string): number {
+  return findOtherBudget(planned, label)?.budget ?? resolvePlannedBudget([planned]);
 }
 
 function listPlannedRateLimits({ checks }: PlannedScenario): number[] {

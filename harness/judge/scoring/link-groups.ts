@@ -17,7 +17,7 @@ import type { FaultDefinition } from '../../catalogue/faults/define.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import { buildTopology, resolveNodeSelector } from '../../catalogue/patterns/topology.ts';
 import type { Evidence } from './aggregation/evidence.ts';
-import { resolvePlannedBudget } from './budget.ts';
+import { resolvePlannedRowBudget } from './budget.ts';
 import { estimateRatePerMs } from './estimates.ts';
 import { CRASH_FAULTS } from './random-faults.ts';
 
@@ -152,7 +152,7 @@ export function warnOfLinkGroupOverBudget(
   counts: CountsByLinkGroup,
 ): ResultWarning[] {
   if (planned.clusterLinks || planned.repeats !== undefined) return [];
-  const budget = resolvePlannedBudget([planned]);
+  const budget = resolvePlannedRowBudget(planned, label);
   const group = findGroupOverLimit(names, counts, budget, 1 - CI_TAIL_PROBABILITY);
   if (!group || (estimateRatePerMs(counts.evidence).low ?? 0) * HOUR > budget) return [];
   return [

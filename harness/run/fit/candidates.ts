@@ -4,6 +4,7 @@ import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { rejectInvalidGrid } from '../../judge/candidates/grid-problems.ts';
+import { isExternalProgram } from '../../judge/candidates/kinds.ts';
 import {
   formatConfigurationLabel,
   formatWrittenParams,
@@ -18,6 +19,8 @@ import type { DetectorFit } from '../../judge/tuning/search/fit-detector.ts';
 export interface FittedCandidate {
   readonly candidate: Candidate;
   readonly setting: FittedSetting;
+  /** The candidate as it was written, if it runs beside the fitted one. */
+  readonly defaults?: Candidate;
 }
 
 export function toSearchSubject({ detector, file, params, writtenParams = {} }: Candidate): SearchSubject {
@@ -49,9 +52,7 @@ export async function applyFit(
     isReference && written.label === written.detector ? `${written.label} defaults` : written.label;
   const label = formatConfigurationLabel(writtenLabel, toWrittenParams(changes));
   const writtenParams = { ...written.writtenParams, ...toWrittenParams(changes) };
-  const argument = [formatDetectorReference(written), formatWrittenParams(writtenParams).join(',')]
-    .filter(Boolean)
-    .join(':');
+  const argument = formatFittedArgument(written, changes);
   const setting = { label, writtenLabel, argument, outcome, ...(heldOut.length > 0 && { heldOut }) };
   if (outcome.kind === 'not fitted') return { candidate: { ...written, label }, setting };
   const definition = await loadDetector(written);
@@ -59,5 +60,15 @@ export async function applyFit(
     ...formatDetectorParamValues(definition, written.params),
     ...changes,
   });
-  return { candidate: { ...written, label, writtenLabel, writtenParams, params }, setting };
+  const candidate = { ...written, label, writtenLabel, writtenParams, params };
+  // A built-in detector's defaults are nobody's setting, and a further replay of a program is dear.
+  if (written.file === undefined || isExternalProgram(written.file)) return { candidate, setting };
+  const defaults = { ...written, label: `${written.label} defaults` };
+  return { candidate, setting: { ...setting, defaultsLabel: defaults.label }, defaults };
+}
+
+/** Formats a setting as an argument of `-d`. */
+export function formatFittedArgument(written: Candidate, changes: DetectorFit['changes']): string {
+  const params = formatWrittenParams({ ...written.writtenParams, ...toWrittenParams(changes) });
+  return [formatDetectorReference(written), params.join(',')].filter(Boolean).join(':');
 }

@@ -61,7 +61,7 @@ test.each([
 ])('a budget of %s that was not proven is decided by: %s', async (budget, expected) => {
   const { ranking, plan } = await planFit('steady-loss', budget, { trials: 1 });
   const setting = { argument: 'fixed:timeout=1s', outcome: { kind: 'not proven', provenPerHour: null } };
-  const [{ outcome }] = explainUnproven([setting], plan, ranking.budget);
+  const [{ outcome }] = explainUnproven([setting], plan, { perHour: ranking.budget, trialShare: 1 });
   expect(outcome.command?.replace(/^.*? (?=run steady)/, '')).toBe(expected);
 });
 

@@ -16,7 +16,7 @@ const lossy = withFault('lossy', { fault: 'loss', rate: '20%' });
 const paused = (length) =>
   withFault('paused', { fault: 'pause', node: 'senders', at: '5s', every: '20s', for: length });
 
-async function fitRun(named, detectors, options = {}, stop = new AbortController().signal) {
+async function fitRun(named, detectors, options = {}, stop = new AbortController().signal, log = () => {}) {
   const selection = {
     cluster: 'simulated',
     fit: true,
@@ -30,7 +30,7 @@ async function fitRun(named, detectors, options = {}, stop = new AbortController
     detectors: parseDetectorInputs(detectors, '.'),
     ...selection,
   });
-  return fitScenarios(scenarios, { stop, log() {} });
+  return fitScenarios(scenarios, { stop, log });
 }
 
 const getTimeout = ({ candidates }) => candidates[0].params.timeout;
@@ -103,7 +103,14 @@ const eager = {
 test('fits a user’s detector over its grid or the default one, whichever way the parameter acts', async () => {
   const withGrid = defineDetector({ ...eager, name: 'gridded', grid: () => ({ eagerness: [0.5, 1] }) });
   const [{ candidates }] = await fitRun([lossy], [withGrid, defineDetector(eager)], { budget: 700 });
-  expect(candidates.map(({ params }) => Math.floor(10 / params.eagerness))).toEqual([3, 3]);
+  expect(
+    candidates.map(({ label, params }) => [label.split('=')[0], Math.floor(10 / params.eagerness)]),
+  ).toEqual([
+    ['gridded eagerness', 3],
+    ['gridded defaults', 10],
+    ['eager eagerness', 3],
+    ['eager defaults', 10],
+  ]);
 });
 
 test('runs a detector as it is if it has nothing to tune, or fails on the default grid', async () => {
@@ -233,16 +240,102 @@ describe('the values that an author wrote', () => {
     expect(candidates[0].params.threshold).toBeGreaterThan(Math.log10(2));
   });
 
-  test('defaults win even if their timeout has not settled', async () => {
+  test('defaults that settle late get the warm-up to do so, and then win', async () => {
     const fading = defineDetector({
       name: 'fading',
       params: { fades: true },
       grid: () => ({ fades: [false, true] }),
       create: ({ fades }) => ({ heartbeat: (at, seq) => at + (fades && seq > 300 ? 2000 : 4000) }),
     });
-    const [{ candidates }] = await fitRun([paused('1s')], [fading]);
+    const [{ candidates, scenario }] = await fitRun([paused('1s')], [fading]);
     expect(candidates[0].params.fades).toBe(true);
+    expect(scenario.warmup).toBeGreaterThan(300 * 100);
   });
+
+  test('a margin that is not monotonic is tried value by value', async () => {
+    const isUsable = (level) => level > 8 || Math.abs(level - 5) < 0.1 || Math.abs(level - 3) < 0.03;
+    const timeout = ({ level }) => (isUsable(level) ? 1000 + 100 * level : 100 * level);
+    expect((await fitOwn({ level: 9 }, { level: [1, 5, 9] }, timeout)).level).toBeCloseTo(3, 1);
+  });
+
+  test.each(['ceil', 'floor'])('a count that a detector rounds with %s stays whole', async (round) => {
+    const timeout = ({ misses }) => 300 * Math[round](misses);
+    expect(await fitOwn({ misses: 9 }, { misses: [1, 2, 9] }, timeout)).toMatchObject({ misses: 4 });
+  });
+});
+
+// At 20% loss, a timeout of three intervals has 230 false positives per hour if it wins every race with the third
+// heartbeat, and 1,152 if it loses them all.
+test.each([1000, 1300])('no deadline races with a heartbeat at a budget of %i', async (budget) => {
+  const [scenario] = await fitRun([lossy], ['fixed'], { budget });
+  expect(getTimeout(scenario)).toBeGreaterThanOrEqual(1.01 * 300);
+  expect(getTimeout(scenario)).toBeLessThan(315);
+});
+
+describe('a detector that settles slowly', () => {
+  const peak = defineDetector({
+    name: 'peak',
+    params: { factor: 0.8 },
+    grid: () => ({ factor: [1.2, 2.2, 30] }),
+    create({ factor }) {
+      return { heartbeat: (at, seq) => at + Math.min(3000, factor * (100 + 300 * 0.5 ** (seq / 300))) };
+    },
+  });
+  const computeFrozenTimeout = (guess, seq) => 100 + guess * (1 - 1e-5) ** seq;
+
+  test.each([
+    ['simulated', true],
+    ['live', false],
+  ])('is tuned after a longer warm-up than was written, in a %s run', async (cluster, isRankedSo) => {
+    const [{ candidates, scenario, fit }] = await fitRun([{ ...lossy, warmup: '5s' }], [peak], {
+      budget: 700,
+      cluster,
+    });
+    expect(Math.floor(candidates[0].params.factor)).toBe(3);
+    expect(fit.lengthenedWarmup).toBeGreaterThan(150_000);
+    expect(scenario.warmup).toBe(isRankedSo ? fit.lengthenedWarmup : 5000);
+  });
+
+  test('never gets a frozen guess, although that is the obstacle to a threshold', async () => {
+    const limited = { ...lossy, thresholds: { detection_time: 'avg < 1s' } };
+    const own = defineDetector({
+      name: 'own',
+      params: { isFrozen: true },
+      grid: () => ({ isFrozen: [true, false] }),
+      create: ({ isFrozen }) => ({
+        heartbeat: (at, seq) => at + (isFrozen ? computeFrozenTimeout(400, seq) : 2000),
+      }),
+    });
+    const [{ candidates, fit }] = await fitRun([limited], [own], { budget: 700 });
+    expect(candidates[0].params.isFrozen).toBe(false);
+    expect(fit.settings[0].outcome.unmetThresholds).toMatchObject([{ obstacle: 'settling' }]);
+  });
+
+  test('is not fitted if no usable setting settles', async () => {
+    const create = ({ guess }) => ({ heartbeat: (at, seq) => at + computeFrozenTimeout(guess, seq) });
+    const frozen = defineDetector({ name: 'frozen', params: { guess: 400 }, create });
+    const [{ fit }] = await fitRun([lossy], [frozen], { budget: 700 });
+    expect(fit.settings[0].outcome).toEqual({ kind: 'not fitted', reason: 'not settled' });
+  });
+});
+
+test('an interrupted fit gives the best setting so far', async () => {
+  const interruption = new AbortController();
+  const create = ({ eagerness, pace }) => {
+    // The search tries this value only after it has found a setting with the first.
+    const heartbeat = (at, _seq, sentAt) => {
+      if (pace === 2 && at - sentAt > 50) interruption.abort();
+      return at + 1000 / eagerness;
+    };
+    return { heartbeat };
+  };
+  const grid = () => ({ eagerness: [0.5, 1], pace: [1, 2] });
+  const own = defineDetector({ name: 'own', params: { eagerness: 1, pace: 1 }, grid, create });
+  const delayed = { ...lossy, background: [{ fault: 'latency', delay: '60ms' }] };
+  const lines = [];
+  const fitted = fitRun([delayed], [own], { budget: 700 }, interruption.signal, (line) => lines.push(line));
+  await expect(fitted).rejects.toMatchObject({ name: 'AbortError' });
+  expect(lines.at(-1)).toMatch(/^Best settings so far \(unconfirmed.*\n {2}own: -d .*eagerness=3\.[12]/);
 });
 
 describe('thresholds', () => {

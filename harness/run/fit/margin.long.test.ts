@@ -63,12 +63,14 @@ test('healthy links do not shorten the timeout of a lossy one', async () => {
   expect(rows[0].params.timeout).toBeGreaterThan(3000);
 });
 
-test('a detector that cannot settle in a trial says that it was not fitted', async () => {
+test('a detector that cannot settle in the written warm-up is fitted after a longer one', async () => {
   const phases = [{ name: 'end', for: '1m', faults: [{ fault: 'crash', node: 'senders', at: '10s' }] }];
   const {
-    fit: { settings },
+    fit: { settings, lengthenedWarmup },
+    warnings,
   } = await runFit(buildScenario(3, [], { phases }), ['cassandra:window=1000,maxInterval=2s']);
-  expect(settings[0].outcome).toEqual({ kind: 'not fitted', reason: 'not settled' });
+  expect([settings[0].outcome.kind, lengthenedWarmup]).toEqual(['within budget', 20_000]);
+  expect(warnings.map(({ id }) => id)).not.toContain('short-warmup');
 });
 
 test('on a recording, the mean is that of crashes throughout', async () => {

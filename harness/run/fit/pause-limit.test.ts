@@ -4,11 +4,14 @@ import { createPauseTest } from '../../judge/tuning/search/pause-limit.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from '../scenario/load.ts';
 import { FitPool } from './pool.ts';
-import { recordTuningTrials } from './record.ts';
+import { joinTuningTrials, recordScenarios } from './record.ts';
 
 test('the margins of a family, which share a replay, get the answers of separate replays', async () => {
   const planned = await loadScenario('steady-loss', SIMULATED_CAPABILITIES, { trials: 1 });
-  const recording = await recordTuningTrials([planned], 100, new FitPool(1, 0, new AbortController().signal));
+  const recording = joinTuningTrials(
+    await recordScenarios([planned], new FitPool(1, 0, new AbortController().signal)),
+    100,
+  );
   const limits = [{ condition: '', scenario: 'steady-loss', time: 150 }];
   const { phi } = detectors;
   const create = (params, context) => {

@@ -1,43 +1,105 @@
-/** Estimates how much of a fit is done. Work is counted in simulated heartbeats. */
+/** Estimates how long the rest of a fit will take. */
 import type { Candidate } from '../../base/model/candidate.ts';
-import { sumBy } from '../../base/stats/arrays.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import { findMax, sum } from '../../base/stats/arrays.ts';
+import type { SearchStatus } from '../../judge/tuning/search/progress.ts';
+import { TYPICAL_REPLAYS } from './slow-detectors.ts';
 
-/** Searching costs about this share of simulating the tuning trials, for each free parameter. Measured. */
+/**
+ * The search of a fast detector costs about this share of simulating the tuning trials, for each free parameter.
+ * Measured.
+ */
 const SEARCH_WORK_PER_PARAMETER = 0.15;
-/** About two thirds of a search are over after this many shapes for each free parameter. Measured. */
-const TYPICAL_SHAPES_PER_PARAMETER = 15;
+/** The time that was expected of a search counts as much as this fraction of the search itself. A judgement call. */
+const EXPECTATION_WEIGHT = 0.25;
+/** Before this share of the trials, the time that threads need to start would dominate the estimate. */
+const MIN_RECORDED_SHARE = 0.05;
 
-/** Estimates how far the parameter search for one detector has got. */
+/** Follows the search for one detector at one budget. */
 export class DetectorFitProgress {
-  readonly shapesTried: Int32Array = new Int32Array(new SharedArrayBuffer(4));
-  readonly work: number;
+  status: SearchStatus | undefined;
   isDone = false;
-  readonly #typicalShapes: number;
+  readonly #simulatedWork: number;
+  readonly #replayWork: Ms;
+  readonly #readClock: () => Ms;
+  #start: Ms | undefined;
 
-  constructor({ params, writtenParams = {} }: Candidate, heartbeats: number) {
+  /**
+   * @param heartbeats those of the tuning trials
+   * @param heartbeatTime the time that a user's detector takes for one heartbeat, or 0
+   */
+  constructor(
+    { params, writtenParams = {} }: Candidate,
+    heartbeats: number,
+    heartbeatTime: Ms,
+    readClock: () => Ms,
+  ) {
     const free = Object.keys(params).filter((name) => params[name] !== undefined && !(name in writtenParams));
-    this.work = SEARCH_WORK_PER_PARAMETER * free.length * heartbeats;
-    this.#typicalShapes = TYPICAL_SHAPES_PER_PARAMETER * Math.max(1, free.length);
+    this.#simulatedWork = SEARCH_WORK_PER_PARAMETER * free.length * heartbeats;
+    this.#replayWork = TYPICAL_REPLAYS * heartbeats * heartbeatTime;
+    this.#readClock = readClock;
   }
 
-  /** The length of a search is not known before its end, so the fraction only approaches 1. */
-  get fraction(): number {
-    return this.isDone ? 1 : 1 - Math.exp(-Atomics.load(this.shapesTried, 0) / this.#typicalShapes);
+  readonly update = (status: SearchStatus): void => {
+    this.#start ??= this.#readClock();
+    this.status = status;
+  };
+
+  /** Is positive if this search should take longer than the other. */
+  compareWork(other: DetectorFitProgress): number {
+    return this.#replayWork - other.#replayWork || this.#simulatedWork - other.#simulatedWork;
+  }
+
+  /** @param simulationTime the time that one thread takes to simulate a heartbeat */
+  estimateRemaining(simulationTime: Ms): Ms {
+    if (this.isDone) return 0;
+    const expected = this.#simulatedWork * simulationTime + this.#replayWork;
+    const elapsed = this.#start === undefined ? 0 : this.#readClock() - this.#start;
+    const fraction = this.status?.fraction ?? 0;
+    return ((1 - fraction) * (EXPECTATION_WEIGHT * expected + elapsed)) / (EXPECTATION_WEIGHT + fraction);
   }
 }
 
 export class FitProgress {
-  simulatedHeartbeats = 0;
   readonly #plannedHeartbeats: number;
   readonly #searches: readonly DetectorFitProgress[];
+  readonly #jobs: number;
+  readonly #readClock: () => Ms;
+  #recordedHeartbeats = 0;
+  #recordingTime: Ms = 0;
+  #lastRecorded: Ms = 0;
 
-  constructor(plannedHeartbeats: number, searches: readonly DetectorFitProgress[]) {
+  constructor(
+    plannedHeartbeats: number,
+    searches: readonly DetectorFitProgress[],
+    jobs: number,
+    readClock: () => Ms,
+  ) {
     this.#plannedHeartbeats = plannedHeartbeats;
     this.#searches = searches;
+    this.#jobs = jobs;
+    this.#readClock = readClock;
   }
 
-  get fraction(): number {
-    const done = this.simulatedHeartbeats + sumBy(this.#searches, ({ work, fraction }) => work * fraction);
-    return done / (this.#plannedHeartbeats + sumBy(this.#searches, ({ work }) => work));
+  /** Call this before the trials of each group are recorded. */
+  beginRecording(): void {
+    this.#lastRecorded = this.#readClock();
+  }
+
+  readonly addRecorded = (heartbeats: number): void => {
+    const now = this.#readClock();
+    this.#recordedHeartbeats += heartbeats;
+    this.#recordingTime += now - this.#lastRecorded;
+    this.#lastRecorded = now;
+  };
+
+  /** Returns undefined while it is too early to tell. */
+  estimateRemaining(): Ms | undefined {
+    if (this.#recordedHeartbeats < MIN_RECORDED_SHARE * this.#plannedHeartbeats) return undefined;
+    const pace = this.#recordingTime / this.#recordedHeartbeats;
+    const searches = this.#searches.map((search) => search.estimateRemaining(pace * this.#jobs));
+    const recording = pace * Math.max(0, this.#plannedHeartbeats - this.#recordedHeartbeats);
+    // A search runs in one thread.
+    return recording + findMax([sum(searches) / this.#jobs, ...searches]);
   }
 }

@@ -10,7 +10,7 @@ import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
 import { loadScenario } from '../scenario/load.ts';
 import { FitPool } from './pool.ts';
-import { recordTuningTrials } from './record.ts';
+import { joinTuningTrials, recordScenarios } from './record.ts';
 
 const detectors = parseDetectorInputs(
   [
@@ -36,7 +36,10 @@ test.each([
   'clock-jump',
 ])('the search scores %s as a run does', async (name) => {
   const planned = await loadScenario(name, SIMULATED_CAPABILITIES, { detectors, trials: 2 });
-  const recording = await recordTuningTrials([planned], 100, new FitPool(1, 0, new AbortController().signal));
+  const recording = joinTuningTrials(
+    await recordScenarios([planned], new FitPool(1, 0, new AbortController().signal)),
+    100,
+  );
   const scorer = await TrialScorer.create(buildScoringPlan(planned));
   const trials = [];
   for (const index of planned.trials)

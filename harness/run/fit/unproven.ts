@@ -6,7 +6,8 @@ import { findMax, findMin } from '../../base/stats/arrays.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
 import { warnOfShortTrials } from '../../judge/scoring/short-trials.ts';
 import { sumScoredPhases } from '../scenario/adapt.ts';
-import { planDecidingRun } from './exposure.ts';
+import { planDecidingRun, withBudget } from './exposure.ts';
+import type { PlannedBudget } from './group-plan.ts';
 import type { TuningPlan } from './tuning-plan.ts';
 
 /** A run that is just long enough would be undecided again after one false positive. */
@@ -29,7 +30,7 @@ export async function limitToTrialLength(
 export function explainUnproven(
   settings: readonly FittedSetting[],
   plan: TuningPlan,
-  budget: number,
+  budget: PlannedBudget,
 ): readonly FittedSetting[] {
   const recordings = plan.tuning.flatMap(({ scenario }) => scenario.recording ?? []);
   if (recordings.length === 0) return addDecidingCommand(settings, plan, budget);
@@ -44,18 +45,22 @@ export function explainUnproven(
 function addDecidingCommand(
   settings: readonly FittedSetting[],
   plan: TuningPlan,
-  budget: number,
+  { perHour: budget, written, trialShare }: PlannedBudget,
 ): readonly FittedSetting[] {
   const proven = settings.flatMap(({ outcome }) =>
     outcome.kind === 'not proven' && !outcome.tooShort ? (outcome.provenPerHour ?? budget) : [],
   );
   if (proven.length === 0) return settings;
-  const tunedTime = findMax(plan.tuning.map(({ scenario }) => scenario.trials * sumScoredPhases(scenario)));
-  const run = planDecidingRun(plan.costs, (DECIDING_RUN_MARGIN * tunedTime * findMax(proven)) / budget);
+  const tunedTime =
+    trialShare * findMax(plan.tuning.map(({ scenario }) => scenario.trials * sumScoredPhases(scenario)));
+  const run = planDecidingRun(
+    withBudget(plan.costs, budget),
+    (DECIDING_RUN_MARGIN * tunedTime * findMax(proven)) / budget,
+  );
   if (!run) return settings;
   const [first, ...others] = plan.costs.map(({ planned }) => planned.fitting!);
   const detectors = run.kind === 'replay' ? settings.map(({ argument }) => argument) : undefined;
-  const command = first!.describeCommand({ others, detectors, simulate: run.observe });
+  const command = first!.describeCommand({ others, detectors, budget: written, simulate: run.observe });
   return settings.map((setting) =>
     setting.outcome.kind === 'not proven'
       ? { ...setting, outcome: { ...setting.outcome, command } }

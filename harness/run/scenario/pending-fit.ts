@@ -5,6 +5,7 @@
 import type { MilderNetworks, MilderVariant } from '../../base/fit.ts';
 import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
+import { listBudgets } from '../../base/util/budgets.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { formatRateExact } from '../../base/util/rate.ts';
 import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
@@ -36,10 +37,12 @@ export async function preparePendingFit(
     return scenario.replaysTrace ? { kind: 'recording' } : deriveMilderNetworks(faults);
   };
   const { interval } = scenario.heartbeat;
+  const isSimulated = request.capabilities.cluster === 'simulated';
   // A setting that is not fitted suits only the interval for which it was chosen.
   const references = interval === parsed.body.heartbeat.interval ? overrides.references : undefined;
   return {
     references: references ? await resolveCandidatesOrThrow(references, interval) : [],
+    budgets: overrides.budget?.looser && listBudgets(overrides.budget),
     milder: findMilder(),
     argument: context.project === undefined && typeof given === 'string' ? given : scenario.name,
     planTuning: (tuning) =>
@@ -49,6 +52,8 @@ export async function preparePendingFit(
         trials: tuning.trials,
         seed: seed + SEED_OFFSETS[tuning.purpose],
         neededTrials: undefined,
+        // The trials that tune a fit get the warm-up of those that rank it, unless these are live.
+        addedWarmupHeartbeats: isSimulated ? (overrides.addedWarmupHeartbeats ?? 0) : undefined,
         seedStep: undefined,
         observe: undefined,
         searchFor: undefined,
@@ -75,7 +80,7 @@ function deriveMilderNetworks(faults: readonly ScheduledFault[]): MilderNetworks
 function describeCommand(
   request: ScenarioLoadRequest,
   adapted: AdaptedScenario,
-  { others = [], detectors, simulate }: FitCommandChanges,
+  { others = [], detectors, budget, simulate }: FitCommandChanges,
 ): string {
   let { flags, capabilities } = request;
   if (detectors) {
@@ -84,6 +89,7 @@ function describeCommand(
       detectors: parseDetectorInputs(detectors, '.'),
       fit: request.context.own?.fit ? false : undefined,
       steadyState: undefined,
+      budget: budget ?? flags.budget,
       trials: flags.neededTrials ?? flags.trials,
       observe: flags.observe === 'auto' ? undefined : flags.observe,
     };

@@ -1,4 +1,5 @@
-/** Lengthens a simulated warm-up that the user did not write, until the detectors have settled. */
+/** Lengthens a simulated warm-up until the detectors have settled. Only a fit lengthens one that the user wrote. */
+import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
@@ -6,10 +7,12 @@ import { findMax } from '../../base/stats/arrays.ts';
 import { rejectInvalidGrid } from '../../judge/candidates/grid-problems.ts';
 import { isExternalProgram } from '../../judge/candidates/kinds.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
+import { listWrittenSettings } from '../../judge/candidates/param-values.ts';
 import { ParamRanges } from '../../judge/scoring/margins/ranges.ts';
 import {
-  countHeartbeatsToSettleIn,
+  countHeartbeatsForFitToSettle,
   countWarmupHeartbeats,
+  hasSettledForFit,
   MAX_SETTLED_TIMEOUT_DEVIATION,
   MAX_SETTLING_HEARTBEATS,
   measureSettlingDistance,
@@ -28,6 +31,8 @@ export async function countMissingWarmupHeartbeats(
 ): Promise<number> {
   if (!mayLengthenWarmup(request, planned)) return 0;
   const { scenario, fitting, planOf } = planned;
+  const isWritten = hasWrittenWarmup(request);
+  if (isWritten && !fitting) return 0;
   const written = request.parsed.body;
   const writtenHeartbeats = written.warmup / written.heartbeat.interval;
   // All intervals of a sweep get as many heartbeats, so that they see the same faults.
@@ -38,17 +43,16 @@ export async function countMissingWarmupHeartbeats(
     const atInterval = { ...scenario, heartbeat, warmup: writtenHeartbeats * interval };
     const heard = countWarmupHeartbeats(atInterval);
     // A fit accepts a setting that settles early in a long trial.
-    const sufficient = fitting ? countHeartbeatsToSettleIn(atInterval, planOf(0)) : heard;
+    const sufficient = fitting ? countHeartbeatsForFitToSettle(atInterval, planOf(0)) : heard;
     const { candidates } = await loadCandidates(request, atInterval, [], undefined);
-    const references = fitting?.references ?? [];
-    // Probing an external program would take too long.
-    for (const candidate of [...candidates, ...references].filter(({ file }) => !isExternalProgram(file))) {
-      const settled = await countHeartbeatsUntilSettled(candidate, interval, sufficient);
-      if (settled <= sufficient) continue;
-      const isFitted = fitting && !references.includes(candidate);
-      if (isFitted && (await hasSettledVariation(candidate, interval, sufficient))) continue;
-      missing = Math.max(missing, settled - heard);
-    }
+    const unfitted = fitting ? fitting.references : candidates;
+    const needed: number[] = [];
+    for (const candidate of fitting ? candidates : [])
+      needed.push(await countHeartbeatsForFit(candidate, interval, sufficient));
+    // Probing an external program would take too long, unless a fit replays it many times anyway.
+    for (const candidate of isWritten ? [] : unfitted.filter(({ file }) => !isExternalProgram(file)))
+      needed.push(await countHeartbeatsUntilSettled(candidate, interval, sufficient));
+    for (const settled of needed) if (settled > sufficient) missing = Math.max(missing, settled - heard);
   }
   const longest = findMax(intervals);
   const phases = planOf(0).end - scenario.warmup;
@@ -57,15 +61,16 @@ export async function countMissingWarmupHeartbeats(
 }
 
 function mayLengthenWarmup(
-  { given, context, overrides, parsed: { source } }: ScenarioLoadRequest,
+  { context }: ScenarioLoadRequest,
   { cluster, candidates, isTimedForDetector }: PlannedScenario,
 ): boolean {
   if (cluster !== 'simulated' || candidates.some(({ pattern }) => pattern)) return false;
   // The suite `ci` tests a young detector on purpose, and a cross-check must match its live trial.
-  if (isTimedForDetector || context.repeatsSimulated !== undefined) return false;
-  // The trials that tune a fit get the warm-up of those that rank it.
-  if (overrides.tuning) return false;
-  return isFromFlags(given) || isBuiltInScenarioFile(source.file) || !('warmup' in Object(source.value));
+  return !isTimedForDetector && context.repeatsSimulated === undefined;
+}
+
+function hasWrittenWarmup({ given, parsed: { source } }: ScenarioLoadRequest): boolean {
+  return !isFromFlags(given) && !isBuiltInScenarioFile(source.file) && 'warmup' in Object(source.value);
 }
 
 async function countHeartbeatsUntilSettled(
@@ -84,19 +89,46 @@ async function countHeartbeatsUntilSettled(
   return heard;
 }
 
-/** A fit chooses a setting that settles in time, so it needs no longer warm-up if it can reach one. */
-async function hasSettledVariation(candidate: Candidate, interval: Ms, heard: number): Promise<boolean> {
+/** A search also tries larger margins than those of the grid, which show more of an initial guess. */
+const FIT_SETTLING_FACTOR = 2;
+/** The time in which a setting settles is measured in steps of this factor. */
+const SETTLING_STEP_RATIO = 1.25;
+
+/**
+ * Returns the heartbeats that a fit needs to choose among settled settings. Of a user's detector, all written
+ * settings must settle, except those that never do. Of a built-in one, whose range is wide, one is enough.
+ */
+async function countHeartbeatsForFit(candidate: Candidate, interval: Ms, atLeast: number): Promise<number> {
   const definition = await loadDetector(candidate);
   rejectInvalidGrid(definition, candidate, interval);
+  if (candidate.file === undefined) {
+    const settled = await countHeartbeatsUntilSettled(candidate, interval, atLeast);
+    return settled > atLeast && hasSettledVariation(definition, candidate, interval, atLeast)
+      ? atLeast
+      : settled;
+  }
+  const needed = listWrittenSettings(definition, candidate, interval).map((params) => {
+    let heard = Math.floor(atLeast / FIT_SETTLING_FACTOR);
+    while (!hasSettledForFit(definition, { ...candidate, params }, interval, heard)) {
+      heard = Math.floor(SETTLING_STEP_RATIO * heard) + 1;
+      if (heard > MAX_SETTLING_HEARTBEATS) return 0;
+    }
+    return Math.min(FIT_SETTLING_FACTOR * heard, MAX_SETTLING_HEARTBEATS);
+  });
+  return findMax(needed);
+}
+
+function hasSettledVariation(
+  definition: DetectorDefinition,
+  candidate: Candidate,
+  interval: Ms,
+  heard: number,
+): boolean {
   const subject = { ...candidate, pinned: Object.keys(candidate.writtenParams ?? {}) };
   const ranges = new ParamRanges(definition, subject, interval);
   return ranges.axes
     .flatMap(({ param, values }) => values.map((value) => ({ ...ranges.start, [param]: value })))
-    .filter((params) => ranges.isValid(params))
-    .some(
-      (params) =>
-        measureSettlingDistance(definition, params, interval, heard) <= MAX_SETTLED_TIMEOUT_DEVIATION,
-    );
+    .some((params) => ranges.isValid(params) && hasSettledForFit(definition, { params }, interval, heard));
 }
 
 /** Returns the request with the heartbeats of `addedWarmupHeartbeats` in the warm-up of its scenario. */

@@ -49,7 +49,7 @@ export function renderBudgetSelector(groups: readonly ScenarioGroup[], beside: H
   const unit = isShared
     ? `false positives per ${formatRateUnitName(rateUnit)}`
     : 'of each chart’s own budget';
-  // Fitted settings suit only the budget that they were tuned to.
+  // Fitted settings suit only the budget that they were tuned to, so a fit has buttons of its own.
   const isFitted = groups.some(({ scenarios }) => scenarios.some(({ fit }) => fit));
   const selector = html`<div role="radiogroup" aria-label="Budget, ${unit}"><b>Budget</b><span class="buttons">${buttons}</span><span class="unit">${unit}</span></div>`;
   return html`<div class="budget">${!isFitted && selector}${beside}</div>`;

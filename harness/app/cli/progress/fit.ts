@@ -1,7 +1,7 @@
 /** Shows how much of a fit is done, and how long the rest will take. */
 import type { Ms } from '../../../base/model/cluster.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
-import type { FitControl, FitPace } from '../../../run/fit/fit-run.ts';
+import type { FitControl } from '../../../run/fit/fit-run.ts';
 import type { Terminal } from '../terminal.ts';
 import { ProgressLine } from './line.ts';
 
@@ -9,8 +9,6 @@ export interface FitProgressDisplay extends Omit<FitControl, 'stop'> {
   close(): void;
 }
 
-/** Before this fraction, the time that threads need to start would dominate the estimate. */
-const MIN_FRACTION_TO_ESTIMATE = 0.1;
 const ESTIMATE_STEP_MS: Ms = 5000;
 
 export function createFitProgress(terminal: Terminal): FitProgressDisplay {
@@ -20,19 +18,19 @@ export function createFitProgress(terminal: Terminal): FitProgressDisplay {
   return {
     log: line.log,
     readClock: () => performance.now(),
-    advancing(getFraction, pace) {
+    advancing(estimateRemaining) {
       const start = performance.now();
-      describe = () => describeFitProgress(getFraction(), performance.now() - start, pace);
+      describe = () => describeFitProgress(performance.now() - start, estimateRemaining());
       line.start();
     },
     close: () => line.stop(),
   };
 }
 
-export function describeFitProgress(fraction: number, elapsed: Ms, pace: FitPace = 'even'): string {
-  const percent = Math.round(100 * fraction);
-  if (pace === 'uneven' || fraction < MIN_FRACTION_TO_ESTIMATE || percent === 100)
-    return `fitting: ${percent}% done`;
-  const left = ESTIMATE_STEP_MS * Math.ceil((elapsed * (1 - fraction)) / fraction / ESTIMATE_STEP_MS);
+export function describeFitProgress(elapsed: Ms, remaining: Ms | undefined): string {
+  if (remaining === undefined) return 'fitting: recording trials';
+  if (remaining < 1) return 'fitting: 100% done';
+  const percent = Math.floor((100 * elapsed) / (elapsed + remaining));
+  const left = ESTIMATE_STEP_MS * Math.ceil(remaining / ESTIMATE_STEP_MS);
   return `fitting: ${percent}% done, about ${formatDurationCoarse(left)} left`;
 }

@@ -1,7 +1,7 @@
 /** Decides which scenarios get trade-off curves. */
 
 import { changesClock, getWallClockStep } from '../../../base/effects.ts';
-import { isReferenceSetting } from '../../../base/fit.ts';
+import { isRankedRow, isReferenceSetting } from '../../../base/fit.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import { isRankedByAssumedCrashes } from '../assumed-crashes/scenarios.ts';
@@ -60,7 +60,10 @@ export function buildCurveRequest({
     heartbeatsPerTrial: (links.length * end) / interval,
     hasClockFaults: faultEvents.some(({ effect }) => changesClock(effect) || getWallClockStep(effect)),
     isFitted: fit !== undefined,
-    references: (fit?.settings ?? []).filter(isReferenceSetting).map(({ label }) => label),
+    references: [
+      ...(fit?.settings ?? []).filter(isReferenceSetting),
+      ...candidates.filter(({ label }) => !isRankedRow({ fit }, label)),
+    ].map(({ label }) => label),
     assumesCrashes: isRankedByAssumedCrashes({ scenario, cluster, fit }),
   };
 }

@@ -30,6 +30,8 @@ export interface BudgetGoal {
   readonly halfWidths?: number;
   /** Replaces `halfWidths` for the milder variants. */
   readonly variantHalfWidths?: number;
+  /** Whether the budget must also hold if each heartbeat that races with its deadline comes too late. */
+  readonly countsRacesAsLost?: true;
 }
 
 /** The fewest false positives with which a quantile of the detection time stays within a limit. */
@@ -45,8 +47,8 @@ interface DetectionLimitGoal {
 export interface SettingMeasurement extends SettingScore {
   /** How far the replay has come. Only whole rounds are a fair sample of the scenarios and links. */
   readonly extent: 'within a round' | 'whole rounds' | 'complete';
-  /** Returns the score with all timeouts scaled by the `cliffScale` of the criteria. */
-  shortened(): SettingScore;
+  /** Returns the score with all timeouts scaled. The `cliffScale` of the criteria is the default and the least. */
+  scaled(scale?: number): SettingScore;
 }
 
 /** On an incomplete measurement, a test is true only if the rest of the recording will not change that. */
@@ -105,7 +107,8 @@ export function findViolatedFitConstraint(
   if (hasLinkGroupOverBudget(measurement, goal, recording)) return 'group of links';
   if (goal.limits?.some((limit) => limit.kind !== 'detection time' && violates(limit, measurement, goal)))
     return 'thresholds';
-  return fallsOffCliff(measurement, goal, recording) ? 'cliff' : undefined;
+  if (fallsOffCliff(measurement, goal, recording)) return 'cliff';
+  return dependsOnRace(measurement, goal, recording) ? 'budget' : undefined;
 }
 
 function violates(limit: FitLimit, measurement: SettingMeasurement, goal: BudgetGoal): boolean {
@@ -186,10 +189,30 @@ export function fallsOffCliff(
   recording: TuningRecording,
 ): boolean {
   const allowed = listAllowedCounts(goal, recording);
-  return measurement.shortened().falsePositives.some((counts, i) => {
+  return measurement.scaled().falsePositives.some((counts, i) => {
     const unshortened = measurement.extent === 'complete' ? sum(measurement.falsePositives[i]!) : allowed[i]!;
     return sum(counts) > Math.max(MIN_CLIFF_FACTOR * unshortened, allowed[i]!, MIN_CLIFF_FALSE_POSITIVES);
   });
+}
+
+/**
+ * A deadline *races* with a heartbeat that is due within this fraction of the timeout, as at a multiple of the
+ * interval. A judgement call.
+ */
+const RACE_TIMEOUT_FRACTION = 0.01;
+
+/** Whether a setting meets the budget only because heartbeats win the race with their deadline. */
+function dependsOnRace(
+  measurement: SettingMeasurement,
+  goal: BudgetGoal,
+  recording: TuningRecording,
+): boolean {
+  if (!goal.countsRacesAsLost || measurement.extent !== 'complete') return false;
+  return !mayProveBudget(
+    { ...measurement, ...measurement.scaled(1 - RACE_TIMEOUT_FRACTION) },
+    goal,
+    recording,
+  );
 }
 
 /** A replay gives up on a slower setting after this many crashes, and this many standard errors. */

@@ -7,6 +7,7 @@ import type * as closeCalls from '../../scoring/margins/close-calls.ts';
 import { type DetectorParams, ParamRanges, type SearchSubject } from '../../scoring/margins/ranges.ts';
 import type { TuningRecording } from '../../scoring/margins/recording.ts';
 import type { DecisiveGaps } from './excerpts.ts';
+import type { SearchProgress } from './progress.ts';
 import { SettingReplayer } from './replayer.ts';
 
 /** A detector that is ready for searches on one recording. */
@@ -18,8 +19,7 @@ export interface SearchSpace {
   readonly stop: AbortSignal | undefined;
   /** Set if settings are screened on excerpts. */
   readonly gaps?: DecisiveGaps;
-  /** Called for each shape that a search tries. */
-  readonly onShape?: () => void;
+  readonly progress?: Pick<SearchProgress, 'begin' | 'countShape'> | undefined;
   /** Set if a threshold limits `tolerated_pause`. A larger margin never makes it false. */
   readonly toleratesPause?: ((params: DetectorParams) => boolean) | undefined;
   /** A further condition on the settings that a search may return. */

@@ -73,7 +73,7 @@ function remainsBest(
   if (before.kind !== 'detection limit' || goal.kind !== 'detection limit') return false;
   if (goal.limit > before.limit || goal.quantile < before.quantile) return false;
   const criteria = createCriteria(goal, replayer.recording, undefined);
-  return !criteria.isTooSlow({ ...score, extent: 'complete', shortened: () => score });
+  return !criteria.isTooSlow({ ...score, extent: 'complete', scaled: () => score });
 }
 
 async function searchInTwoStages(
