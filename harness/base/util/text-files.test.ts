@@ -99,3 +99,16 @@ describe('a user’s text file', () => {
     );
   });
 });
+
+test('a write removes the copy that a killed writer of the same file left, and no other', () => {
+  const kept = [`app.conf.${process.ppid}.part`, 'other.conf.99999999.part'];
+  const names = ['app.conf', 'app.conf.99999999.part', ...kept];
+  const folder = createTestFolder();
+  for (const name of names) writeFileSync(join(folder, name), 'old');
+  replaceFileContents(join(folder, 'app.conf'), 'new');
+  expect(
+    readdirSync(folder)
+      .filter((name) => name.endsWith('.part'))
+      .sort(),
+  ).toEqual(kept);
+});

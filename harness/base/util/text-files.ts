@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { createTextDecoder, notUtf8Error } from './encoding.ts';
 import { FlatlineError, getErrorMessage, writeFailedError } from './errors.ts';
-import { discardFile } from './files.ts';
+import { claimTemporaryPath, discardFile } from './files.ts';
 
 /**
  * Reads a user's text file, as {@link decodeTextFile} decodes it.
@@ -138,7 +138,7 @@ export function appendLineToFile(path: string, line: string): void {
  */
 function tryReplaceAtomically(path: string, text: string): boolean {
   const { mode, uid, gid } = statSync(path);
-  const part = `${path}.${process.pid}.part`;
+  const part = claimTemporaryPath(path);
   try {
     writeFileSync(part, text, { mode: 0o600 });
     chownSync(part, uid, gid);
