@@ -9,7 +9,11 @@ import { formatDetectorFlagProblem, type ValidationProblem } from '../../../base
 import { formatProblemList } from '../../../base/util/text.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import { formatWrittenParams } from '../../../judge/candidates/label.ts';
-import { type CandidateSpec, countConfigurations, expandDetectorPreset } from '../../../judge/candidates/lineups.ts';
+import {
+  type CandidateSpec,
+  countConfigurations,
+  expandDetectorPreset,
+} from '../../../judge/candidates/lineups.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
 import {
   formatDetectorParamValues,
