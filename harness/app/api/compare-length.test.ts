@@ -31,3 +31,16 @@ test('a warm-up that a new detector has lengthened is reported as a change', asy
   const { scenarios } = await compare(await simulateWith(steady), await simulateWith(steady, learner));
   expect(scenarios[0].changes).toEqual({ warmup: { a: 50_000, b: 100_000 } });
 });
+
+test('a renamed configuration is an error, unless it is paired or accepted', async () => {
+  const simulateAs = (name) => {
+    const detectors = ['steady', name].map((each) => defineTimeout(each, () => 2500));
+    return run({ scenario, detectors, simulate: true, jobs: 1 });
+  };
+  const [before, after] = [await simulateAs('mine'), await simulateAs('renamed')];
+  await expect(compare(before, after)).rejects.toMatchObject({ code: 'not-comparable' });
+  const { verdicts } = await compare(before, after, { pairs: [['mine', 'renamed']] });
+  expect(verdicts.worse).toBe(0);
+  const { uncompared } = await compare(before, after, { failOnUncompared: false });
+  expect(uncompared).toMatchObject([{ kind: 'configurations', labels: ['mine'] }]);
+});

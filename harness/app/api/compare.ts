@@ -1,5 +1,6 @@
 /** Implements `compare()` of the public API. */
 import * as z from 'zod';
+import { describeUncomparedPart } from '../../../reports/sections/comparison-gaps.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -12,6 +13,7 @@ import {
   resultToComparisonSide,
 } from '../../judge/compare/result.ts';
 import { stripSweepSuffix } from '../../judge/compare/scenario-matching.ts';
+import { isLeftOutByChoice } from '../../judge/compare/uncompared.ts';
 import { recoverRun } from '../../run/recover.ts';
 import { apiIntervalsSchema, formatIntervals } from '../../run/scenario/interval-option.ts';
 import { durationOrMsSchema, integerAtLeast } from '../config/run-options.ts';
@@ -53,6 +55,11 @@ export interface CompareOptions {
    * (default: false).
    */
   readonly unpaired?: boolean | undefined;
+  /**
+   * Throw if a scenario, configuration or metric of `a` was not compared (default: true). Otherwise the
+   * result lists them in `uncompared`.
+   */
+  readonly failOnUncompared?: boolean | undefined;
   /** Directory in which to look up run IDs (default: `.flatline`). */
   readonly runs?: string | undefined;
   /**
@@ -93,6 +100,7 @@ const optionsSchema = z.strictObject({
   confidence: z.number().min(0.5).lt(1).default(0.95),
   pairs: z.array(z.tuple([z.string(), z.string()])).default([]),
   unpaired: z.boolean().default(false),
+  failOnUncompared: z.boolean().optional(),
   runs: z.string().default('.flatline'),
   scenarios: z.array(z.string()).min(1).optional(),
   projects: z.array(z.string()).min(1).optional(),
@@ -117,12 +125,22 @@ export async function compareRuns(
   b: Comparable,
   options: CompareOptions = {},
 ): Promise<CompareResult> {
-  return (await compareAndReturnSides(a, b, options)).result;
+  const { result } = await compareAndReturnSides(a, b, options);
+  const { failOnUncompared = true, pairs = [] } = options;
+  const parts = result.uncompared.filter((part) => !isLeftOutByChoice(part, pairs.length > 0));
+  if (!failOnUncompared || parts.length === 0) return result;
+  throw new FlatlineError(
+    'not-comparable',
+    parts.map((part) => describeUncomparedPart(part, result)).join(' '),
+    {
+      fix: 'save the baseline again, match renamed configurations with `pairs`, or pass `failOnUncompared: false`',
+    },
+  );
 }
 
 /**
- * Compares two runs like `compare()`. Also returns the data of both runs, so that the caller can save either
- * as a baseline.
+ * Compares two runs like `compare()`, but leaves uncompared parts to the caller. Also returns the data of
+ * both runs, so that the caller can save either as a baseline.
  */
 export async function compareAndReturnSides(
   a: Comparable | ComparisonSide,

@@ -6,6 +6,7 @@ import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { resolveBaselinePath } from '../../judge/compare/baseline.ts';
 import type { CompareResult } from '../../judge/compare/result.ts';
+import { isLeftOutByChoice } from '../../judge/compare/uncompared.ts';
 import type { Terminal } from './terminal.ts';
 
 interface PolicyFlags {
@@ -24,9 +25,9 @@ export function buildUncomparedPolicy(
   baselineFile: string | undefined,
   args: readonly string[],
 ): UncomparedPolicy {
-  const isFailure: UncomparedPolicy['isFailure'] = ({ kind }) =>
-    // With `--pair`, the user has chosen the configurations to compare.
-    kind === 'configurations' ? failOnMissing || (failOnUncompared && !pair) : failOnUncompared;
+  const isFailure: UncomparedPolicy['isFailure'] = (part) =>
+    (failOnMissing && part.kind === 'configurations') ||
+    (failOnUncompared && !isLeftOutByChoice(part, pair !== undefined));
   if (baselineFile === undefined) return { isFailure };
   // Saving the baseline again accepts what was not compared.
   if (updateBaseline !== undefined && resolveBaselinePath(updateBaseline) === baselineFile)
