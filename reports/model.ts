@@ -64,15 +64,34 @@ export interface ReportSection {
 
 export type ReportBlock = TextBlock | List | Facts | TableBlock | Code | Chart | Details;
 
+/** A block is essential, unless it is marked. */
+interface Importance {
+  /** Marks a detail, such as the method or a hint, which the terminal shows only with `--verbose`. */
+  readonly more?: true;
+}
+
+/** Marks blocks as details. Never mark a check that did not pass, or what changes the meaning of a verdict. */
+export function markAsDetails<Block extends Importance>(blocks: readonly Block[]): Block[] {
+  return blocks.map((block) => ({ ...block, more: true }));
+}
+
+/** Leaves out the details, also those inside other blocks. */
+export function selectEssentials(blocks: readonly ReportBlock[]): ReportBlock[] {
+  return blocks.flatMap((block): ReportBlock[] => {
+    if (block.more) return [];
+    if (block.kind === 'details') return [{ ...block, blocks: selectEssentials(block.blocks) }];
+    if (block.kind === 'list') return [{ ...block, items: block.items.filter(({ more }) => !more) }];
+    return [block];
+  });
+}
+
 export type DisplayedVerdict = 'pass' | 'fail' | 'warning' | 'inconclusive' | 'invalid';
 
-export interface TextBlock {
+export interface TextBlock extends Importance {
   readonly kind: 'text';
   readonly text: string;
   /** How to style the text: as a verdict, or as an `aside` that is less important than the text around it. */
   readonly tone?: DisplayedVerdict | 'aside';
-  /** Marks a detail, which the terminal shows only with `--verbose`. */
-  readonly more?: true;
   /** Marks a line that summarises details. Reports that show the details leave it out. */
   readonly isDigest?: true;
 }
@@ -81,18 +100,16 @@ export function createTextBlock(content: string, tone?: TextBlock['tone']): Text
   return { kind: 'text', text: content, ...(tone && { tone }) };
 }
 
-interface List {
+interface List extends Importance {
   readonly kind: 'list';
   readonly items: readonly Omit<TextBlock, 'kind'>[];
 }
 
-interface Facts {
+interface Facts extends Importance {
   readonly kind: 'facts';
   readonly facts: readonly LabelledValue[];
   /** Set if the facts are the evidence for a verdict in the line above them. */
   readonly verdict?: DisplayedVerdict;
-  /** Marks a detail, which the terminal shows only with `--verbose`. */
-  readonly more?: true;
 }
 
 export type LabelledValue = readonly [name: string, value: string | TableCell];
@@ -122,7 +139,7 @@ export interface TableCell {
   readonly code?: true;
 }
 
-export interface TableBlock {
+export interface TableBlock extends Importance {
   readonly kind: 'table';
   readonly title?: string;
   /** The table's columns. The first column names the rows. */
@@ -165,7 +182,7 @@ export interface TableRow {
 }
 
 /** A block of commands to type, of lines to compare with a file, or of a drawing in text. */
-interface Code {
+interface Code extends Importance {
   readonly kind: 'code';
   readonly lines: readonly CodeLine[];
   /** Draws the lines again for a width in characters. Only drawings, such as timelines, have it. */
@@ -186,7 +203,7 @@ export function createDrawingBlock(draw: (width: number) => readonly CodeLine[])
 }
 
 /** A chart. Text-only formats omit charts, because the tables contain the same values. */
-interface Chart {
+interface Chart extends Importance {
   readonly kind: 'chart';
   /** The chart's title, which also serves as its text alternative. */
   readonly title: string;
@@ -206,13 +223,11 @@ interface Chart {
 /**
  * A collapsible block, closed unless `open` is set. Formats that cannot collapse content omit closed blocks.
  */
-interface Details {
+interface Details extends Importance {
   readonly kind: 'details';
   readonly summary: string;
   readonly verdict?: DisplayedVerdict;
   readonly open?: boolean;
-  /** Marks a detail, which the terminal shows only with `--verbose`. */
-  readonly more?: true;
   readonly blocks: readonly ReportBlock[];
 }
 

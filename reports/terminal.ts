@@ -10,6 +10,7 @@ import {
   type LabelledValue,
   type ReportBlock,
   type ReportEnding,
+  selectEssentials,
   type TableBlock,
   type TableCell,
   type TableColumn,
@@ -34,7 +35,7 @@ export default defineReporter({
     const lines = sections.flatMap(({ heading, blocks, more }) => {
       if (isBrief && more) return [];
       const margin = heading === undefined ? 0 : 2;
-      const shown = blocks.filter((block) => !((verbose ? 'isDigest' : 'more') in block));
+      const shown = verbose ? blocks.filter((block) => !('isDigest' in block)) : selectEssentials(blocks);
       const body = fitDrawings(shown, quiet ? 'omit' : drawingWidth - margin).flatMap((block) => [
         ...renderBlock(block, style, maxWidth - margin),
         '',
@@ -62,8 +63,7 @@ function renderScreen(
   drawingWidth: number | 'omit',
 ): string {
   const render = (blocks: readonly ReportBlock[]): string[] =>
-    fitDrawings(blocks, drawingWidth).flatMap((block) => {
-      if ('more' in block) return [];
+    fitDrawings(selectEssentials(blocks), drawingWidth).flatMap((block) => {
       if (block.kind === 'table') return ['', ...renderTable(block, style, width, 'brief')];
       const lines = renderBlock(block, style, width);
       return block.kind === 'details' ? ['', ...lines] : lines;
