@@ -1,10 +1,13 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { MetricUnit } from '../../harness/base/model/checks.ts';
+import type { Row } from '../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
+import { priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
 import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/row-pattern.ts';
 import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
+import { describePriceBases } from '../traffic-price.ts';
 import { createShortNameLookup } from './names.ts';
 import { DEFAULT_CHART_WIDTH_PX, listLogAxisTicks, themeColour, VEGA_THEME_CONFIG } from './theme.ts';
 
@@ -102,16 +105,14 @@ function buildBar(name: string, value: number | null | undefined, unit: MetricUn
 function buildTrafficBars(scenario: ScenarioResult): Bar[] {
   const rows = scenario.rows.filter(({ figures }) => figures.traffic !== undefined);
   const [first] = rows;
-  if (first?.figures.traffic?.per === 'link' && !haveRowsOwnHeartbeats(scenario)) {
-    return [
-      ...buildBar('payload', first.metrics['bytes_sent']?.value, 'B/s'),
-      ...buildBar('on the wire', first.metrics['wire_bytes_sent']?.value, 'B/s'),
-    ];
-  }
+  const buildPriceBar = (row: Row, prefix = ''): Bar[] => {
+    const price = priceRowPerNode({ row, scenario });
+    return buildBar(prefix + describePriceBases([price]), price?.bytesPerSecond, 'B/s');
+  };
+  if (first?.figures.traffic?.per === 'link' && !haveRowsOwnHeartbeats(scenario))
+    return [...buildBar('payload', first.metrics['bytes_sent']?.value, 'B/s'), ...buildPriceBar(first)];
   const getShortName = createShortNameLookup(scenario);
-  return rows.flatMap(({ label, metrics }) =>
-    buildBar(`${getShortName(label)}, on the wire`, metrics['wire_bytes_sent']?.value, 'B/s'),
-  );
+  return rows.flatMap((row) => buildPriceBar(row, `${getShortName(row.label)}, `));
 }
 
 const CHAR_WIDTH_PX = 7;

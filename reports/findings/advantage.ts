@@ -11,6 +11,7 @@ import { isFalsePositiveCheck, resolveFalsePositiveBudget } from '../../harness/
 import { withBudgetDecidingRate } from '../../harness/judge/scoring/calculation/verdicts.ts';
 import { hasHigherRate, mayBeWithinBudget, TIE_RATIO } from '../../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
+import { priceConfiguration } from '../../harness/judge/scoring/overhead/price.ts';
 import type { ConfigurationSummary } from '../../harness/judge/scoring/summary.ts';
 import { getRowChecks, type RowInScenario } from '../../harness/judge/scoring/summary.ts';
 import { formatCalculatedFalsePositives } from '../calculation.ts';
@@ -125,7 +126,9 @@ function listPrices(
 ): string[] {
   const tail = chooseDetectionStatistic(group) === 'p99' ? 'p99' : 'slowest';
   const tailRatio = (winner[tail] ?? 0) / (baseline[tail] || Infinity);
-  const trafficRatio = (winner.traffic?.wireBytes ?? 0) / (baseline.traffic?.wireBytes || Infinity);
+  const trafficRatio =
+    (priceConfiguration(winner)?.bytesPerSecond ?? 0) /
+    (priceConfiguration(baseline)?.bytesPerSecond || Infinity);
   const prices: string[] = [];
   const pause = winner.toleratedPause;
   const rivalPause = baseline.toleratedPause;

@@ -1,5 +1,7 @@
 /** The tables of `flatline compare`: one table per configuration, with a line per metric. */
+
 import type { ComparisonVerdict } from '../../harness/base/result/checks.ts';
+import { unique } from '../../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { formatRate, toRateScale } from '../../harness/base/util/rate.ts';
 import { formatPercent, formatPercentWithNines, formatThreeDigits } from '../../harness/base/util/units.ts';
@@ -18,6 +20,7 @@ import {
   defineTextColumn,
   type TableBlock,
 } from '../model.ts';
+import { describePriceBases } from '../traffic-price.ts';
 import { formatTrafficMetric } from './comparison-traffic.ts';
 import { formatMetricChange, formatRatioAsChange } from './ratio.ts';
 
@@ -32,7 +35,10 @@ const VERDICT_ORDER: readonly ComparisonVerdict[] = ['worse', 'better', 'inconcl
 /** Returns all metric comparisons of a scenario as table lines, worst verdict first. */
 export function listComparisonLines({ rows, matched, traffic }: ComparedScenario): ComparisonTableLine[] {
   const lines = [
-    ...(traffic ?? []).map((comparison) => ({ row: 'heartbeats', comparison })),
+    ...(traffic ?? []).map((comparison) => ({
+      row: 'heartbeats',
+      comparison: toDisplayedComparison(comparison),
+    })),
     ...rows.flatMap((row) =>
       row.comparisons
         .filter(({ metric }) => !traffic || !isTrafficMetric(metric))
@@ -52,9 +58,15 @@ export function listComparisonLines({ rows, matched, traffic }: ComparedScenario
 /**
  * Replaces query accuracy with its complement, the fraction of time in which a live peer was suspected. The
  * change is computed from the complement, so the old and new values beside it must be complements too.
+ * Likewise, wire bytes are replaced with their price.
  */
 function toDisplayedComparison(comparison: MetricComparison): MetricComparison {
-  const { metric, a, b } = comparison;
+  const { metric, a, b, price } = comparison;
+  if (price) {
+    const bases = unique([price.a, price.b].map((side) => describePriceBases([side])));
+    const label = `traffic per node, ${bases.join(' → ')}`;
+    return { ...comparison, label, a: price.a.bytesPerSecond, b: price.b.bytesPerSecond };
+  }
   if (metric !== 'query_accuracy') return comparison;
   const complement = (accuracy: number | null): number | null => (accuracy === null ? null : 1 - accuracy);
   return { ...comparison, label: 'time falsely suspected', a: complement(a), b: complement(b) };

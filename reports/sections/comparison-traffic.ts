@@ -20,6 +20,7 @@ import {
   formatMessageRate,
   formatRoundedNumber,
 } from '../quantities.ts';
+import { describePriceBases, formatPriceCell } from '../traffic-price.ts';
 import { formatRatioAsChange } from './ratio.ts';
 
 /**
@@ -33,7 +34,7 @@ interface TrafficGroup {
 
 /**
  * Summarizes the largest change in traffic and its effect on detection time and false positives, as in "10
- * times the traffic (5.0 kB/s → 50 kB/s per node on the wire), same detection time, no false positives on
+ * times the traffic (920 B/s → 9.2 kB/s per node over UDP), same detection time, no false positives on
  * either side". Returns undefined if no traffic got better or worse.
  */
 export function summarizeTrafficChange({ scenarios }: CompareResult): string | undefined {
@@ -80,7 +81,7 @@ function findLargestChange(comparisons: readonly MetricComparison[]): MetricComp
 }
 
 function describeTraffic(leading: MetricComparison, traffic: readonly MetricComparison[]): string {
-  const { metric, ratio, a, b } = leading;
+  const { metric, ratio, a, b, price } = leading;
   const values = `${formatTrafficMetric(leading, a!)} → ${formatTrafficMetric(leading, b!)} per node`;
   if (metric === 'messages_sent') return `${formatRatioPhrase(ratio)} messages (${values})`;
   if (metric === 'bytes_sent') return `${formatRatioPhrase(ratio)} payload (${values})`;
@@ -89,7 +90,11 @@ function describeTraffic(leading: MetricComparison, traffic: readonly MetricComp
   const payload = traffic.find((comparison) => comparison.metric === 'bytes_sent');
   const differs =
     payload?.verdict === leading.verdict && formatRatioPhrase(payload.ratio) !== formatRatioPhrase(ratio);
-  return `${formatRatioPhrase(ratio)} traffic (${values} on the wire${differs ? `; payload ${formatRatioAsChange(payload.ratio)}` : ''})`;
+  const bases = describePriceBases([price?.b]);
+  const priced = price
+    ? `${formatPriceCell(price.a, bases)} → ${formatPriceCell(price.b, bases)} per node`
+    : values;
+  return `${formatRatioPhrase(ratio)} traffic (${priced} ${bases}${differs ? `; payload ${formatRatioAsChange(payload.ratio)}` : ''})`;
 }
 
 /** Formats a ratio to precede a noun, as in "10 times the", "35% more" or "10% of the". */

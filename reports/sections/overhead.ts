@@ -2,19 +2,16 @@
  * Summarizes the overhead of a scenario group in a few lines: the traffic per link, its extrapolation to a
  * cluster, and the CPU time and memory of each detector.
  */
+
 import type { DetectorOverhead, MeasuredOverhead } from '../../harness/base/measured.ts';
-import type { Traffic } from '../../harness/base/result/row.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
-import { formatList } from '../../harness/base/util/text.ts';
-import type { WireTransport } from '../../harness/base/wire.ts';
 import {
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
-import { computeWireByteRate } from '../../harness/judge/scoring/overhead/deployed-traffic.ts';
+import { priceConfiguration, priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
 import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/row-pattern.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
-import { chooseHeadlineTraffic } from '../headline-traffic.ts';
 import type { ColumnDefinition, LabelledValue, ReportBlock } from '../model.ts';
 import { createTextBlock } from '../model.ts';
 import {
@@ -25,6 +22,7 @@ import {
   formatMessageRate,
 } from '../quantities.ts';
 import { formatAbbreviatedList } from '../text.ts';
+import { formatPrice } from '../traffic-price.ts';
 
 export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBlock[] {
   return facts.length > 0 ? [{ kind: 'facts', facts }] : [];
@@ -36,13 +34,7 @@ export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBloc
  */
 export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
   const configuration = findWithSharedTraffic(group);
-  return configuration
-    ? [
-        ...buildLinkFacts(configuration.traffic!, group),
-        buildTransportFact(configuration.traffic!),
-        ...buildNodeFacts(configuration),
-      ]
-    : [];
+  return configuration ? [...buildLinkFacts(configuration), ...buildNodeFacts(configuration)] : [];
 }
 
 function findWithSharedTraffic({
@@ -59,8 +51,8 @@ export function buildOverheadLine(
   measured: MeasuredOverhead | undefined,
 ): ReportBlock[] {
   const sentences: string[] = [];
-  const traffic = findWithSharedTraffic(group)?.traffic;
-  if (traffic) sentences.push(`Overhead per link: ${formatLinkTraffic(traffic, group.configurations)}.`);
+  const configuration = findWithSharedTraffic(group);
+  if (configuration) sentences.push(`Overhead per link: ${formatLinkTraffic(configuration)}.`);
   const cpu = describeCpuTime(group, measured);
   if (cpu) sentences.push(`CPU per heartbeat: ${cpu}.`);
   return sentences.length > 0 ? [createTextBlock(sentences.join(' '))] : [];
@@ -87,54 +79,35 @@ function describeCpuTime(
   return `${longest}, but not measured for ${formatAbbreviatedList(missing.map(({ name }) => name))}`;
 }
 
-function formatLinkTraffic(traffic: Traffic, configurations: readonly ConfigurationSummary[]): string {
-  const { bytesPerSecond, qualifier } = chooseHeadlineTraffic(configurations);
-  return `${formatMessageRate(traffic.messages)}, ${formatByteRate(bytesPerSecond(traffic))} ${qualifier}`;
+function formatLinkTraffic(configuration: ConfigurationSummary): string {
+  return `${formatMessageRate(configuration.traffic!.messages)}, ${formatPrice(priceConfiguration(configuration)!)}`;
 }
 
-function buildLinkFacts(traffic: Traffic, { scenarios, configurations }: ScenarioGroup): LabelledValue[] {
-  const { kind, bytesPerSecond } = chooseHeadlineTraffic(configurations);
-  const perLink = bytesPerSecond(traffic);
-  const interval = formatHeartbeatInterval(scenarios[0]!.interval);
-  const transports = [...new Set(scenarios.map(({ transport }) => transport))];
-  const transport = transports.length > 1 ? `mean of ${formatList(transports)}` : transports.join();
-  const setup = kind === 'datagram' ? `, every ${interval}` : ` (${interval} interval, ${transport})`;
+function buildLinkFacts(configuration: ConfigurationSummary): LabelledValue[] {
+  const perLink = priceConfiguration(configuration)!.bytesPerSecond;
+  const interval = formatHeartbeatInterval(configuration.rows[0]!.scenario.interval);
   const star = formatByteRate(perLink * countClusterLinks('star', EXTRAPOLATED_CLUSTER_SIZE));
   const allToAll = formatByteRate(perLink * countClusterLinks('all-to-all', EXTRAPOLATED_CLUSTER_SIZE));
   return [
-    ['overhead per link', formatLinkTraffic(traffic, configurations) + setup],
+    ['overhead per link', `${formatLinkTraffic(configuration)} with headers, every ${interval}`],
     [`for ${EXTRAPOLATED_CLUSTER_SIZE} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
-  ];
-}
-
-function buildTransportFact(traffic: Traffic): LabelledValue {
-  const format = (transport: WireTransport): string =>
-    formatByteRate(computeWireByteRate(traffic, transport));
-  return [
-    'by transport',
-    `UDP ${format('datagram')}, persistent TCP ${format('stream')}, oneshot TCP ${format('oneshot')}`,
   ];
 }
 
 /**
  * Reports the traffic per node if it exceeds that of one link, as it does when several observers monitor the
- * node. Traffic thresholds apply to the per-node value.
+ * node. Traffic thresholds and comparisons apply to the per-node value.
  */
 function buildNodeFacts({ rows }: ConfigurationSummary): LabelledValue[] {
-  const perNode = rows.flatMap(({ row: { metrics, figures }, scenario }) => {
-    const wireBytes = metrics['wire_bytes_sent']?.value ?? 0;
-    const hasSeveralLinks = figures.traffic && Math.round(wireBytes / figures.traffic.wireBytes) > 1;
-    return hasSeveralLinks ? [{ wireBytes, topology: scenario.topology, transport: scenario.transport }] : [];
+  const perNode = rows.flatMap((scored) => {
+    const { metrics, figures } = scored.row;
+    const messages = metrics['messages_sent']?.value ?? 0;
+    const hasSeveralLinks = figures.traffic && Math.round(messages / figures.traffic.messages) > 1;
+    const price = priceRowPerNode(scored);
+    return hasSeveralLinks && price ? [{ price, topology: scored.scenario.topology }] : [];
   });
-  const [busiest] = perNode.toSorted((a, b) => b.wireBytes - a.wireBytes);
-  return busiest
-    ? [
-        [
-          'wire_bytes_sent',
-          `${formatByteRate(busiest.wireBytes)} per node (${busiest.transport}, ${busiest.topology})`,
-        ],
-      ]
-    : [];
+  const [busiest] = perNode.toSorted((a, b) => b.price.bytesPerSecond - a.price.bytesPerSecond);
+  return busiest ? [['overhead per node', `${formatPrice(busiest.price)} (${busiest.topology})`]] : [];
 }
 
 export function defineDetectorCostColumns(

@@ -5,9 +5,11 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { countTrialsPerSystem } from '../../harness/base/trial-number.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
+import { priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
 import { listTransports } from '../../harness/judge/scoring/row-pattern.ts';
 import { formatTopology, summarizeHeartbeatSetup } from '../heartbeat-setup.ts';
 import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
+import { describePriceBases } from '../traffic-price.ts';
 
 /**
  * Summarizes how a scenario ran, as in "simulated · 4 senders → 1 observer · push every 100 ms · oneshot · 27
@@ -56,14 +58,17 @@ export function formatScenarioOverhead(
   const isReplaced = (id: string): boolean =>
     CPU_PER_HEARTBEAT_METRICS.includes(id) && `${id}_share` in scenario.metrics;
   // Without a protocol, all rows have the same traffic, so any row will do.
-  const wireBytes = scenario.rows.map((row) => row.metrics['wire_bytes_sent']?.value).find(Boolean);
+  const price = scenario.rows.map((row) => priceRowPerNode({ row, scenario })).find(Boolean);
   return metrics
     .flatMap(({ id, label, unit, scope }) => {
       const value = scope === 'scenario' ? scenario.metrics[id]?.value : undefined;
       if (!value || isReplaced(id)) return [];
       const text = `${label} ${formatValueWithUnit(value, toDisplayUnit({ unit }))}`;
-      return id === 'bytes_per_node' && wireBytes
-        ? [text, `on the wire ${formatValueWithUnit(wireBytes, toDisplayUnit({ unit }))}`]
+      return id === 'bytes_per_node' && price
+        ? [
+            text,
+            `${describePriceBases([price])} ${formatValueWithUnit(price.bytesPerSecond, toDisplayUnit({ unit }))}`,
+          ]
         : [text];
     })
     .join(' · ');

@@ -14,13 +14,13 @@ test('ten times the heartbeats fail, a tenth passes, and every format has the ro
 
   const same = await compare('before', 'same', '--strict');
   expect(same.exitCode).toBe(0);
-  expect(same.stdout.replace(/\s+/g, ' ')).toContain('10 msg/s, 5.0 kB/s on the wire');
+  expect(same.stdout.replace(/\s+/g, ' ')).toContain('10 msg/s, 920 B/s over UDP');
   expect((await compare('after', 'before')).exitCode).toBe(0);
 
   const { exitCode, headline, stdout, json } = await compare('before', 'after');
   expect(exitCode).toBe(1);
   expect(headline).toMatch(
-    /^before → after: \d worse.*; 10 times the traffic \(5.0 kB\/s → 50 kB\/s per node on the wire\), same detection time, no false positives on either side$/m,
+    /^before → after: \d worse.*; 10 times the traffic \(920 B\/s → 9.2 kB\/s per node over UDP\), same detection time, no false positives on either side$/m,
   );
   expect(json()).toMatchObject({ paired: false, scenarios: [{ changes: { interval: { a: 100, b: 10 } } }] });
   expect(stdout).toMatch(

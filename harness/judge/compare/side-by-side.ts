@@ -2,6 +2,7 @@
 import { perCandidateMetrics } from '../scoring/metrics.ts';
 import type { UnjudgedComparison } from './measures.ts';
 import type { MatchedRowPair, ScenarioPair } from './pairs.ts';
+import { priceSides } from './traffic.ts';
 
 export function listValuesSideBySide(pair: ScenarioPair, row: MatchedRowPair): UnjudgedComparison[] {
   const why = `flatline ${pair.a.flatline} and ${pair.b.flatline} measure differently`;
@@ -10,6 +11,7 @@ export function listValuesSideBySide(pair: ScenarioPair, row: MatchedRowPair): U
     const b = row.b.metrics[id]?.value ?? null;
     const isCompared = compare === undefined ? better !== 'neither' : compare !== false;
     if (!isCompared || (a === null && b === null)) return [];
+    const price = id === 'wire_bytes_sent' ? priceSides(pair, row.a, row.b) : undefined;
     return {
       metric: id,
       label,
@@ -17,6 +19,7 @@ export function listValuesSideBySide(pair: ScenarioPair, row: MatchedRowPair): U
       margin: 'rate',
       a,
       b,
+      ...(price && { price }),
       test: null,
       ratio: Number.NaN,
       identical: false,

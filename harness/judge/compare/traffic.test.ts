@@ -44,12 +44,12 @@ describe('traffic', () => {
   test.each<[string, Heartbeats, string, string, string]>([
     ['a tenth of the interval', { interval: 10 }, 'worse 10.00', 'worse 10.00', 'worse 10.00'],
     ['ten times the interval', { interval: 1000 }, 'better 0.10', 'better 0.10', 'better 0.10'],
-    ['ten times the size', { bytes: 640 }, 'worse 2.16', 'no difference 1.00', 'worse 10.00'],
-    ['another transport', { transport: 'stream' }, 'better 0.34', 'no difference 1.00', 'no difference 1.00'],
+    ['ten times the size', { bytes: 640 }, 'worse 7.26', 'no difference 1.00', 'worse 10.00'],
+    ['another transport', { transport: 'stream' }, 'worse 1.83', 'no difference 1.00', 'no difference 1.00'],
     [
       'a size within the margin',
       { bytes: 70 },
-      'no difference 1.01',
+      'no difference 1.07',
       'no difference 1.00',
       'no difference 1.09',
     ],
@@ -61,6 +61,23 @@ describe('traffic', () => {
       messages_sent: messages,
       bytes_sent: payload,
     });
+  });
+
+  test('keeps the metric beside its price, which counts oneshot as UDP', () => {
+    expect(compared({}, { transport: 'stream' }).scenarios[0]!.traffic![0]).toMatchObject({
+      a: 4960,
+      b: 1680,
+      price: {
+        a: { bytesPerSecond: 920, bases: ['datagram'] },
+        b: { bytesPerSecond: 1680, bases: ['stream'] },
+      },
+    });
+  });
+
+  test('is priced on both sides as a threshold on one side counts it', () => {
+    const limited = { hasWireByteLimit: true } as const;
+    expect(trafficIn(compared({}, limited))['wire_bytes_sent']).toBe('no difference 1.00');
+    expect(trafficIn(compared(limited, { transport: 'stream' }))['wire_bytes_sent']).toBe('better 0.34');
   });
 
   test('is judged on the same simulated trials even if the settings are the same', () => {

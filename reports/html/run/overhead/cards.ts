@@ -32,7 +32,7 @@ function renderCard(
 const TRANSPORT_NAMES: readonly (readonly [WireTransport, string])[] = [
   ['oneshot', 'new TCP connection'],
   ['stream', 'persistent TCP'],
-  ['datagram', 'UDP, for comparison'],
+  ['datagram', 'UDP'],
 ];
 
 /**
@@ -65,7 +65,7 @@ export function renderHeartbeatWireCostCard({ groups }: RunPageContext): Html | 
     ['transport', 'packets', 'bytes', '×\u00a0payload'],
     rows,
     [
-      `This run uses ${transports}.${otherSizes} Counts cover IPv4 packets in both directions, including handshakes and ACKs.`,
+      `This run uses ${transports}.${transports.includes('oneshot') ? ' oneshot stands in for UDP.' : ''}${otherSizes} Counts cover IPv4 packets in both directions, including handshakes and ACKs.`,
     ],
   );
 }

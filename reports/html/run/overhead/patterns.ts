@@ -2,10 +2,12 @@
  * The traffic table for protocols. A protocol's traffic cannot be extrapolated from one link, so the table
  * shows only the cluster sizes that ran.
  */
+
 import type { Traffic } from '../../../../harness/base/result/row.ts';
 import { sum } from '../../../../harness/base/stats/arrays.ts';
 import { APPLICATION_MESSAGE_KIND } from '../../../../harness/catalogue/patterns/define.ts';
 import { poolFigures } from '../../../../harness/judge/scoring/figures.ts';
+import { priceConfiguration } from '../../../../harness/judge/scoring/overhead/price.ts';
 import {
   getRowHeartbeatInterval,
   getRowPatternLabel,
@@ -18,6 +20,7 @@ import {
   formatMessageRate,
   formatRoundedNumber,
 } from '../../../quantities.ts';
+import { describePriceBases, formatPriceCell } from '../../../traffic-price.ts';
 import { type Html, html } from '../../markup.ts';
 import type { RunPageContext } from '../page.ts';
 
@@ -25,17 +28,18 @@ import type { RunPageContext } from '../page.ts';
 interface PatternTraffic {
   readonly name: string;
   readonly rows: readonly RowInScenario[];
-  /** The protocol's total traffic. Undefined if its bytes on the wire were not measured. */
-  readonly traffic: Traffic | undefined;
+  /** The protocol's total traffic. Absent if its bytes on the wire were not measured. */
+  readonly traffic?: Traffic;
 }
 
 /** Renders the protocol traffic table. Returns undefined if no protocol counted its traffic. */
 export function renderPatternTrafficTable({ groups }: RunPageContext): Html | undefined {
   const patterns = groups.flatMap(collectPatternTraffic);
   if (patterns.length === 0) return undefined;
+  const bases = describePriceBases(patterns.map(priceConfiguration));
   const isMean = patterns.some(({ rows }) => rows.length > 1);
-  return html`<table class="links"><thead><tr><th scope="col">Protocol</th><th scope="col">Sent per node<small>on the wire</small></th><th scope="col">Payload<small>per node</small></th><th scope="col" class="words">Messages/s per node<small>by kind</small></th></tr></thead>
-<tbody>${patterns.map(renderPatternRow)}</tbody></table>
+  return html`<table class="links"><thead><tr><th scope="col">Protocol</th><th scope="col">Sent per node<small>${bases}</small></th><th scope="col">Payload<small>per node</small></th><th scope="col" class="words">Messages/s per node<small>by kind</small></th></tr></thead>
+<tbody>${patterns.map((pattern) => renderPatternRow(pattern, bases))}</tbody></table>
 <p class="say">Protocol traffic is measured at this run’s cluster size. It is not extrapolated, because each protocol scales differently.${isMean && ' Values are means over the scenarios.'} ${describeTopologyChange(groups.flatMap(({ scenarios }) => scenarios))}</p>`;
 }
 
@@ -52,22 +56,23 @@ function collectPatternTraffic({ scenarios }: ScenarioGroup): PatternTraffic[] {
   return [...bySize.values()].map((patternRows) => {
     const { label, scenario } = patternRows[0]!;
     const name = scenario.project === undefined ? label : `${scenario.project}, ${label}`;
-    return { name, rows: patternRows, traffic: poolFigures(patternRows.map(({ row }) => row)).traffic };
+    const { traffic } = poolFigures(patternRows.map(({ row }) => row));
+    return { name, rows: patternRows, ...(traffic && { traffic }) };
   });
 }
 
-function renderPatternRow({ name, rows, traffic }: PatternTraffic): Html {
+function renderPatternRow({ name, rows, traffic }: PatternTraffic, bases: string): Html {
   const { scenario, row } = rows[0]!;
   const interval = formatHeartbeatInterval(getRowHeartbeatInterval(scenario, row)!);
   const transports = [...new Set(rows.map((scoredRow) => scoredRow.scenario.transport))].join(' and ');
   const kinds = computeTrafficByKind(rows);
-  const wireBytes = traffic ? formatByteRate(traffic.wireBytes) : 'not measured';
+  const wireBytes = traffic ? formatPriceCell(priceConfiguration({ rows, traffic }), bases) : 'not measured';
   const messages = formatMessageRate(sum(kinds.map((kindTraffic) => kindTraffic.messages)));
   const payload = formatByteRate(sum(kinds.map(({ bytes }) => bytes)));
   const byKind = kinds
     .map((kindTraffic) => `${kindTraffic.kind}:\u00a0${formatRoundedNumber(kindTraffic.messages)}`)
     .join(', ');
-  return html`<tr><th scope="row">${name}<small>${formatRoundedNumber(scenario.nodes!)} nodes, interval ${interval}, ${transports}</small></th><td data-head="sent per node\non the wire"><b>${wireBytes}</b><small>${messages}</small></td><td data-head="payload\nper node">${payload}</td><td data-head="msg/s\nby kind" class="words">${byKind}</td></tr>
+  return html`<tr><th scope="row">${name}<small>${formatRoundedNumber(scenario.nodes!)} nodes, interval ${interval}, ${transports}</small></th><td data-head="sent per node\n${bases}"><b>${wireBytes}</b><small>${messages}</small></td><td data-head="payload\nper node">${payload}</td><td data-head="msg/s\nby kind" class="words">${byKind}</td></tr>
 `;
 }
 

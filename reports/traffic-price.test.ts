@@ -5,12 +5,16 @@ import type { Result } from '../harness/base/result.ts';
 import { buildTimeoutRun } from '../harness/dev/testing/timeout-run.ts';
 import { deriveFindings } from '../harness/judge/scoring/findings.ts';
 import { findIntervalSweeps } from '../harness/judge/scoring/frontier.ts';
-import { computeWireByteRate } from '../harness/judge/scoring/overhead/deployed-traffic.ts';
+import {
+  computeWireByteRate,
+  priceConfiguration,
+  priceMessages,
+} from '../harness/judge/scoring/overhead/price.ts';
 import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import { buildHeartbeatIntervalPoints, describeSweepTrafficAxis } from './charts/tradeoff/data.ts';
 import { describeFindings } from './findings.ts';
-import { chooseHeadlineTraffic } from './headline-traffic.ts';
 import { buildOverheadLine, buildTrafficFacts } from './sections/overhead.ts';
+import { formatPrice } from './traffic-price.ts';
 
 function buildSweep(transport: Transport, per: Traffic['per']): Result {
   const run = buildTimeoutRun({ times: [100] }, { times: [200] });
@@ -34,9 +38,9 @@ function buildSweep(transport: Transport, per: Traffic['per']): Result {
 }
 
 test.each([
-  ['oneshot', 'link', '920 B/s', 'over UDP (calculated)', [920, 460]],
-  ['stream', 'link', '1.7 kB/s', 'on the wire', [1680, 840]],
-  ['oneshot', 'node', '5.0 kB/s', 'on the wire', [4960, 2480]],
+  ['oneshot', 'link', '920 B/s', 'over UDP', [920, 460]],
+  ['stream', 'link', '1.7 kB/s', 'over TCP', [1680, 840]],
+  ['oneshot', 'node', '920 B/s', 'over UDP', [920, 460]],
 ] as const)('headline and chart of %s per %s show %s %s', (transport, per, rate, qualifier, points) => {
   const run = buildSweep(transport, per);
   expect(describeFindings(run)[0]!.more).toContain(`using ${rate} per ${per} ${qualifier}.`);
@@ -48,15 +52,25 @@ test.each([
 test('totals use the transport of the headline', () => {
   const [group] = groupScenarios(buildSweep('oneshot', 'link').scenarios);
   expect(Object.fromEntries(buildTrafficFacts(group!))).toMatchObject({
-    'overhead per link': '10 msg/s, 920 B/s over UDP (calculated), every 100 ms',
+    'overhead per link': '10 msg/s, 920 B/s over UDP with headers, every 100 ms',
     'for 100 nodes': '91 kB/s as a star, 9.1 MB/s all-to-all (extrapolated)',
-    'by transport': 'UDP 920 B/s, persistent TCP 1.7 kB/s, oneshot TCP 5.0 kB/s',
   });
 });
 
-test('keeps the measured figure if transports are mixed', () => {
+test('prices each scenario on its own transport before it takes the mean', () => {
   const scenarios = [...buildSweep('oneshot', 'link').scenarios, ...buildSweep('stream', 'link').scenarios];
-  expect(chooseHeadlineTraffic(groupScenarios(scenarios)[0]!.configurations).kind).toBe('measured');
+  const price = priceConfiguration(groupScenarios(scenarios)[0]!.configurations[0]!)!;
+  expect(price.bytesPerSecond).toBe((920 + 1680) / 2);
+  expect(formatPrice(price)).toBe('1.3 kB/s over UDP and TCP');
+});
+
+test.each([
+  ['a detector', 496, false, '92 B/s over UDP'],
+  ['a model', 92, false, '92 B/s over UDP'],
+  ['a detector with a limit on wire bytes', 496, true, '496 B/s over oneshot TCP'],
+  ['a model with a limit on wire bytes', 92, true, '92 B/s over UDP'],
+])('prices oneshot for %s', (_, wireBytes, isLimited, text) => {
+  expect(formatPrice(priceMessages({ messages: 1, bytes: 64, wireBytes }, 'oneshot', isLimited))).toBe(text);
 });
 
 test('counts the fragments of a large heartbeat, and nothing for a silent link', () => {
