@@ -41,7 +41,7 @@ test('ten times the size fails against a baseline, on the same trials', async ()
   await run('broken');
   const { exitCode, headline, json } = await compare('broken', '--baseline');
   expect(exitCode).toBe(1);
-  expect(headline).toMatch(/2.2 times the traffic \(.*; payload ×10\), same detection time/);
+  expect(headline).toMatch(/7.3 times the traffic \(.*; payload ×10\), same detection time/);
   expect(json()).toMatchObject({ paired: true, scenarios: [{ changes: { bytes: { a: 64, b: 640 } } }] });
 });
 

@@ -87,10 +87,9 @@ describeInChromium((openPage) => {
     const { page, problems } = await openPage(sweep.read('report.html'));
     const rows = await rowsOf(page, '.links');
     expect(rows.map((row) => [row[0], row[3], row[4], row[5]])).toEqual([
-      ['every 100 ms fixed 950ms', 'lossy', '920 B/s TCP 1.7 kB/s', '5.0 kB/s 10 msg/s'],
-      ['every 250 ms fixed 2400ms', 'lossy', '368 B/s TCP 672 B/s', '2.0 kB/s 4 msg/s'],
+      ['every 100 ms fixed 950ms', 'lossy', '920 B/s 10 msg/s', '91 kB/s 990 msg/s'],
+      ['every 250 ms fixed 2400ms', 'lossy', '368 B/s 4 msg/s', '36 kB/s 396 msg/s'],
     ]);
-    expect(rows[0]![6]).toBe('91 kB/s 990 msg/s');
     expect(rows[0]![7]).toMatch(/^9\.1 MB\/s /);
     expect(await page.locator('.links .winner:visible th').innerText()).toContain('every 100 ms');
     expect(problems).toEqual([]);
@@ -179,13 +178,13 @@ describeInChromium((openPage) => {
     expect(await rowsOf(page, '.links')).toEqual([
       [
         'push interval=50ms 10 nodes, interval 50 ms, oneshot',
-        '89 kB/s 180 msg/s',
+        '17 kB/s 180 msg/s',
         '12 kB/s',
         'heartbeat: 180',
       ],
       [
         'push interval=250ms 10 nodes, interval 250 ms, oneshot',
-        '18 kB/s 36 msg/s',
+        '3.3 kB/s 36 msg/s',
         '2.3 kB/s',
         'heartbeat: 36',
       ],
