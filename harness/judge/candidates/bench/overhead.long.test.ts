@@ -74,6 +74,18 @@ test('configurations that differ only in their margin share one measurement', as
   expect(chen!.memoryPerPeer!.value).toBeGreaterThan(10 * first!.memoryPerPeer!.value!);
 });
 
+test('a later run reuses the measurement of a file, unless the parameters differ', async () => {
+  const candidate = inFile('reused', '');
+  const [first] = await measured([candidate]);
+  const limits = { cpuTime: 0, timeout: 10_000 };
+  const [same, other] = await measured([candidate, { ...candidate, label: 'other', params: { window: 5 } }], {
+    limits,
+  });
+  expect(first!.cpuPerHeartbeat!.value).toBeGreaterThan(0);
+  expect(same).toEqual(first);
+  expect(other!.notMeasured).toMatch(/too many/);
+});
+
 test.for([
   ['throws', "throw new Error('no more')", /threw an error.*no more/],
   ['is-slow', burn(2000), /too slow/],

@@ -4,6 +4,7 @@
  */
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
+import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { DetectorOverhead, MeasuredOverhead } from '../../../base/measured.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
@@ -46,8 +47,14 @@ function createMeasuringThread(): MeasuringThread {
   }).on('error', () => undefined); // A detector's timer can throw after the measurement has finished.
 }
 
-/** Built-in detectors cannot change, so all runs in a process share one thread and one cache for them. */
-const builtIn = { thread: createMeasuringThread(), costs: new Map<string, DetectorCpuAndMemoryCost>() };
+/** Built-in detectors start nothing, so all runs in a process share one thread for them. */
+const builtInThread = createMeasuringThread();
+
+/**
+ * The costs that this process has measured, by detector and then by cache key. A test that calls `run()` many
+ * times would otherwise spend most of its time measuring the same detector.
+ */
+const knownCosts = new WeakMap<DetectorDefinition, Map<string, DetectorCpuAndMemoryCost>>();
 
 /**
  * Measures the CPU time and memory of each configuration. A configuration that occurs in several scenarios is
@@ -99,14 +106,8 @@ export class DetectorMeter {
   readonly #stop: AbortSignal;
   readonly #limits: MeasurementTimeLimits;
   readonly #startedAt: Ms = getProcessCpuTime();
-  /**
-   * The thread and cache for detectors from files. The thread ends with the run, along with anything that the
-   * detectors started.
-   */
-  readonly #fromFiles = {
-    thread: createMeasuringThread(),
-    costs: new Map<string, DetectorCpuAndMemoryCost>(),
-  };
+  /** The thread for detectors from files. It ends with the run, along with anything that they started. */
+  readonly #fileThread = createMeasuringThread();
   /**
    * The error message for each detector whose measurement failed. The other configurations of such a detector
    * are skipped.
@@ -121,10 +122,13 @@ export class DetectorMeter {
   async costOf({ candidate, interval }: DetectorMeasurementRequest): Promise<DetectorCpuAndMemoryCost> {
     const source = candidate.file ?? candidate.detector;
     const isBuiltIn = candidate.file === undefined;
-    const { thread, costs } = isBuiltIn ? builtIn : this.#fromFiles;
+    const thread = isBuiltIn ? builtInThread : this.#fileThread;
     const timeout = AbortSignal.timeout(this.#limits.timeout);
     try {
-      const key = buildOverheadCacheKey(await loadDetector(candidate), candidate);
+      const definition = await loadDetector(candidate);
+      const costs = knownCosts.get(definition) ?? new Map<string, DetectorCpuAndMemoryCost>();
+      knownCosts.set(definition, costs);
+      const key = buildOverheadCacheKey(definition, candidate);
       const cached = costs.get(key) ?? (isBuiltIn ? readSavedCost(key) : undefined);
       if (cached) return cached;
       const notMeasured = this.#failures.get(source) ?? this.#findStopReason();
@@ -147,7 +151,7 @@ export class DetectorMeter {
   }
 
   close(): Promise<void> {
-    return this.#fromFiles.thread.destroy();
+    return this.#fileThread.destroy();
   }
 
   #findStopReason(): string | undefined {
