@@ -105,7 +105,7 @@ export type ObservedAction =
   | { readonly kind: 'uncaught-error'; readonly message: string }
   | PageAction;
 
-export type EffectAfterClose = 'send' | 'error' | 'heartbeat-timer';
+export type EffectAfterClose = 'send' | 'send-on-closed' | 'error' | 'heartbeat-timer';
 
 /** An action of a page that only its browser environment can observe. */
 export type PageAction =

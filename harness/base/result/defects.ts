@@ -36,6 +36,7 @@ export type Defect = keyof typeof DEFECT_TEXTS;
 /** The wording of each effect. A message puts it after the client's name: "the client called send()". */
 export const EFFECTS_AFTER_CLOSE: Readonly<Record<EffectAfterClose, string>> = {
   send: 'called send()',
+  'send-on-closed': 'called send() on a closed socket',
   error: 'threw an uncaught error',
   'heartbeat-timer': 'repeated its heartbeat timer',
 };

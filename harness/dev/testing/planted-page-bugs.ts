@@ -7,6 +7,7 @@ const CLOSE = 'function close() {';
 const SET_PINGS = 'pings = setInterval(ping, settings.interval);';
 const SET_DEADLINE = 'deadline = setTimeout(reconnect, settings.timeout);';
 const REMOVE_HANDLERS = 'socket.onopen = socket.onmessage = socket.onclose = null;';
+const SEND_LATE = "setTimeout(() => last.send('bye'), 500);";
 const GIVE_UP = { advice: 'remove its handlers, call close(), and connect again', edits: 'undo' } as const;
 const RESET = { fault: 'reset', for: '1ms' };
 const CALL = { fault: 'call', node: 'client', function: 'connect', at: '500ms' };
@@ -136,6 +137,14 @@ export const PLANTED_PAGE_BUGS: readonly PlantedBug[] = [
         ],
       ],
     },
+  },
+  {
+    name: 'sends-on-closed-socket',
+    scenario: 'client-close',
+    edits: [[CLOSE, `${CLOSE}\n const last = socket;\n ${SEND_LATE}`]],
+    rule: 'timer-after-close',
+    line: SEND_LATE,
+    repair: { advice: 'do not set it afterwards', edits: [[SEND_LATE, "last.send('bye');"]] },
   },
   {
     name: 'unguarded-call',

@@ -36,7 +36,12 @@ export interface TimerChain {
 
 export class PageActivity {
   readonly report: (action: PageAction) => void;
-  readonly #reportTimes: Record<EffectAfterClose, Ms[]> = { send: [], error: [], 'heartbeat-timer': [] };
+  readonly #reportTimes: Record<EffectAfterClose, Ms[]> = {
+    send: [],
+    'send-on-closed': [],
+    error: [],
+    'heartbeat-timer': [],
+  };
   readonly #earlierErrors = new Set<string>();
   #latestCause: TimerChain | 'offline' | 'other' = 'other';
   #causedAt: Ms = 0;
@@ -79,14 +84,14 @@ export class PageActivity {
       this.#reportEffect('heartbeat-timer');
   }
 
-  recordSocketUse(use: 'send' | 'close'): void {
+  recordSocketUse(use: 'send' | 'send-on-closed' | 'close'): void {
     const cause = this.#cause;
     if (typeof cause === 'object' && cause.lastUsedAt < this.#causedAt) {
       cause.socketUses++;
       cause.lastUsedAt = this.#causedAt;
     }
     if (use === 'close') return;
-    if (this.#closed) this.#reportEffect('send');
+    if (this.#closed) this.#reportEffect(use);
     const isForOffline = typeof cause === 'object' ? cause.followsOffline : cause === 'offline';
     if (!isForOffline || !this.#awaitsOfflinePing) return;
     this.#awaitsOfflinePing = false;

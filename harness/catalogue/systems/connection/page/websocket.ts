@@ -86,7 +86,7 @@ export function installWebSocket(page: PageContext): void {
         const message = "Failed to execute 'send' on 'WebSocket': Still in CONNECTING state.";
         throw new DOMException(message, 'InvalidStateError');
       }
-      activity.recordSocketUse('send');
+      activity.recordSocketUse(this.#state === 'CLOSED' ? 'send-on-closed' : 'send');
       const payload = toPayload(data);
       const size = payload instanceof Blob ? payload.size : Buffer.byteLength(payload);
       this.#bufferedAmount += size;

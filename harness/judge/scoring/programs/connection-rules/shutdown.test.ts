@@ -235,3 +235,12 @@ test.each([
   ]);
   expect(judgeLiteralTrial('clean-shutdown', trial)).toMatch(expected);
 });
+
+test.each([5000, 5101])('a send on a closed socket gets no grace, at %d', (at) => {
+  const trial = close([
+    { kind: 'page-closed', node: 'client', at: 5000 },
+    ...disconnectAt(5000, 1),
+    { kind: 'acted-after-close', node: 'client', at, effect: 'send-on-closed' },
+  ]);
+  expect(judgeLiteralTrial('clean-shutdown', trial)).toMatch(/^violated: .* on a closed socket/);
+});

@@ -215,12 +215,15 @@ function awaitsOnlyCloseFrames(history: ConnectionHistory, node: NodeId, time: M
 
 /**
  * Judges a page by what it does after close(), because it does not exit, and may have timers for other jobs.
- * After its last socket has closed, it has `GRACE_MS` to tidy up.
+ * After its last socket has closed, it has `GRACE_MS` to tidy up. A send on a socket whose `close` event has
+ * fired tidies nothing, and a browser logs an error for it.
  */
 function judgePageEffects(history: ConnectionHistory, node: NodeId, { from, until }: TimeSpan): RuleOutcome {
   const closedAt = history.list('closed', node).findLast(({ at }) => at <= until)?.at ?? from;
   const restsFrom = Math.max(from, closedAt) + GRACE_MS;
-  const action = history.list('acted-after-close', node).find(({ at }) => restsFrom < at && at <= until);
+  const action = history
+    .list('acted-after-close', node)
+    .find(({ at, effect }) => at <= until && (effect === 'send-on-closed' ? from <= at : restsFrom < at));
   if (!action) {
     const isOver = findExit(history, node, from) !== undefined;
     return isOver || until - restsFrom >= history.interval ? RULE_HELD : notJudged('still-closing');
