@@ -102,9 +102,11 @@ export interface ConnectionSetup {
 /** The source of a client `mentions` `offer`, or passes its context on, so that its use is `unknown`. */
 export type OfferingHint = 'mentions' | 'unknown';
 
-/** The offered functions that send data on a healthy connection and keep it open. They need not connect. */
+/** The offered functions that keep a healthy connection open, and need not connect. */
 export interface OfferedActions {
   readonly names: readonly string[];
+  /** Those of `names` that were seen neither to send data nor to connect. The others send data. */
+  readonly quietNames?: readonly string[];
   /** When the client comes back without a call: even after a long outage, only after a reset, or never. */
   readonly reconnects: 'after-outage' | 'after-reset' | 'never';
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isStopFunctionName } from './function-names.ts';
+import { isConnectFunctionName, isStopFunctionName } from './function-names.ts';
 
 test.each(['disconnect', 'Close', 'STOP', 'disconnectFeed', 'wsDisConnect', 'shutDown', 'close_socket'])(
   '%s stops a client',
@@ -14,3 +14,27 @@ test.each(['connect', 'onClose', 'closeAndReconnect', 'stopHeartbeat', 'endpoint
     expect(isStopFunctionName(name)).toBe(false);
   },
 );
+
+test.each([
+  'connect',
+  'reconnectFeed',
+  'wsOpen',
+  'forceReconnect',
+  'retry now',
+  'handleRetryClick',
+  'restartStream',
+])('%s asks for a connection', (name) => {
+  expect(isConnectFunctionName(name)).toBe(true);
+});
+
+test.each([
+  'disconnect',
+  'isConnected',
+  'cancelReconnect',
+  'retryUpload',
+  'startTyping',
+  'unsubscribe',
+  'click',
+])('%s does not', (name) => {
+  expect(isConnectFunctionName(name)).toBe(false);
+});

@@ -1,4 +1,7 @@
-/** Tells from the name of a function whether it stops a client. `init` and `offer()` must agree on that. */
+/**
+ * Tells from the name of a function whether it stops a client, or asks for a connection. `init` and `offer()`
+ * must agree on that.
+ */
 
 /** The verbs of functions that stop a client, in the order in which `init` prefers them. */
 export const STOP_VERBS: readonly string[] = [
@@ -22,6 +25,11 @@ const REOPENING_WORD = /^(?:re)?(?:connect|open|start)$|^retry$/;
 /** Words that show that a function controls only a part of a client, as in `stopHeartbeat`. */
 const PART_WORD =
   /^(?:heart|heartbeat|ping|pong|keep|keepalive|timer|timeout|interval|handler?|listener|reconnect|on)s?$/;
+/** Verbs that ask for a connection, unless they have another object, as in `startTyping`. */
+const CONNECTING_VERB = /^(?:re)?(?:connect|open|start)$|^(?:retry|resume)$/;
+/** Words that leave the meaning of such a verb as it is, as in `handleRetryClick`. */
+const NEUTRAL_WORD =
+  /^(?:connection|client|stream|force|try|do|ensure|manual|manually|now|again|and|handle|on|click|button)$/;
 const TWO_PART_VERB = /(?:[dD]is|^re|Re)Connect|(?:[sS]hut|[tT]ear)Down|(?:[cC]lean|[sS]et)Up(?![a-z])/g;
 
 /**
@@ -44,6 +52,13 @@ export function findLeadingVerb(name: string): string {
 export function isStopFunctionName(name: string): boolean {
   const reopens = splitName(name).some((word) => REOPENING_WORD.test(word));
   return STOP_VERBS.includes(findLeadingVerb(name)) && !reopens && !isNamedAfterClientPart(name);
+}
+
+/** Whether a name asks for a connection, as `retry` and `reconnectFeed` do, but not `retryUpload`. */
+export function isConnectFunctionName(name: string): boolean {
+  if (/^(?:re)?connect$/.test(findLeadingVerb(name))) return true;
+  const words = splitName(name).filter((word) => !TRANSPORT_WORDS.includes(word) && !NEUTRAL_WORD.test(word));
+  return words.length > 0 && words.every((word) => CONNECTING_VERB.test(word));
 }
 
 /** Whether a name refers to only a part of a client, such as its heartbeat in `stopHeartbeat`. */

@@ -10,6 +10,7 @@ export const PROGRAM_WARNING_IDS: readonly string[] = [
   'kernel-timeout',
   'navigation-ignored',
   'open-suspicion',
+  'quiet-function',
   'send-refused',
   'stray-datagrams',
   'unfired-timer',

@@ -37,7 +37,7 @@ export function findDutyAfterCalls(trial: RecordedTrial): DutyAfterCalls {
   return isExcused || cameTooEarly(trial, events, call) ? 'nothing' : 'connection';
 }
 
-function asksForConnection({ pattern }: TrialPlan, event: TrialEvent): event is EventOfKind<'called'> {
+export function asksForConnection({ pattern }: TrialPlan, event: TrialEvent): event is EventOfKind<'called'> {
   return event.kind === 'called' && !requireConnectionSystem(pattern).actions?.names.includes(event.name);
 }
 

@@ -1,5 +1,6 @@
 /** Turns the notices of a connection system's ends into warnings. */
 import { getPageCondition, getSendingNode } from '../../../base/effects.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
@@ -22,13 +23,17 @@ const NO_ACTION_NOTICE: RoleNotice = {
   advice: "offer its usual action, as in offer({ send: () => socket.send('hello') })",
 };
 
+const QUIET_FUNCTION_NOTICE: RoleNotice = {
+  id: 'quiet-function',
+  message: 'an offered function was not expected to connect, because no call of it sent data or connected',
+  advice: 'if it should connect, offer it as `reconnect`',
+};
+
 /** Leaves out the notices on late heartbeats that the trial's faults, or another notice, explain better. */
 export function listNoticeWarnings({ plan, product }: RecordedTrial): ResultWarning[] {
   const isOpaque = product?.events?.some(({ kind }) => kind === 'opaque-traffic');
   const notices = [...(product?.notices ?? []), ...(isOpaque ? [UNTESTED_502_NOTICE] : [])];
-  const { chaos } = plan.scenario;
-  const triesAllCalls = chaos?.aim === 'call' && chaos.trial === undefined;
-  if (triesAllCalls && !requireConnectionSystem(plan.pattern).actions) notices.push(NO_ACTION_NOTICE);
+  notices.push(...listOfferNotices(plan));
   if (notices.length === 0) return [];
   const conditions = plan.faultEvents
     .filter(({ effect }) => getSendingNode(effect) === undefined)
@@ -40,6 +45,15 @@ export function listNoticeWarnings({ plan, product }: RecordedTrial): ResultWarn
     return id !== 'hidden-heartbeat-gap' || (isOnlyHidden && !wasDropped);
   };
   return notices.filter(isRelevant).map(toNoticeWarning);
+}
+
+/** Says what the scenarios that call every offered function could not test. */
+function listOfferNotices({ scenario: { chaos }, pattern }: TrialPlan): RoleNotice[] {
+  if (chaos?.aim !== 'call' && chaos?.aim !== 'give-up') return [];
+  const { names = [], quietNames = [] } = requireConnectionSystem(pattern).actions ?? {};
+  const notices = quietNames.map((name) => ({ ...QUIET_FUNCTION_NOTICE, subject: `${name}()` }));
+  const lacksSender = chaos.aim === 'call' && chaos.trial === undefined && names.length === quietNames.length;
+  return lacksSender ? [...notices, NO_ACTION_NOTICE] : notices;
 }
 
 export function toNoticeWarning({ id, message, subject, advice }: RoleNotice): ResultWarning {

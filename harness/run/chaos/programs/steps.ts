@@ -24,6 +24,7 @@ import {
 import { CallAim, isCallTarget, type Offer } from '../../scenario/chaos/call-aims.ts';
 import { createViolationFinder, type KnownRuleTest } from '../violations.ts';
 import { AFTERMATH_MS, type ExchangeSteps, findSteps, listExchange, NO_STEPS } from './exchange.ts';
+import { GiveUps } from './give-ups.ts';
 import { StepFindings } from './step-findings.ts';
 import { generateTimerRaces } from './timer-races.ts';
 
@@ -59,6 +60,7 @@ export async function createStepSearch(
   return async (trial, simulator) => {
     const { plan } = trial;
     const findings = new StepFindings(plan);
+    const giveUps = new GiveUps();
     let hasLastStepFailed = false;
     const judge = async (
       triedPlan: TrialPlan,
@@ -77,8 +79,7 @@ export async function createStepSearch(
       return failing.length > 0 && hasRunAway(tried) ? 'ends-search' : 'goes-on';
     };
 
-    const tryFaults = async (faults: readonly ChaosFault[]): Promise<TriedVariant> => {
-      const variant = planner.planWith(plan.trialIndex, faults);
+    const tryVariant = async (variant: TrialPlan): Promise<TriedVariant> => {
       // After a failed step, record the event log at once: the next step often fails too, and its diagnosis
       // then needs no replay.
       const logged = hasLastStepFailed
@@ -88,6 +89,21 @@ export async function createStepSearch(
       const struck = logged?.trial ?? (await simulator.simulateTrial(variant).catch(() => undefined));
       const endsSearch = !struck || (await judge(variant, struck, logged?.log)) === 'ends-search';
       return endsSearch ? { kind: 'ends-search', variant } : { kind: 'goes-on', struck };
+    };
+    /** If the client has given up in a trial, calls each function that must connect. Returns what ends the search. */
+    const tryRetries = async (triedPlan: TrialPlan, tried: RecordedTrial): Promise<TrialPlan | undefined> => {
+      if (target === 'close') return undefined;
+      for (const faults of giveUps.listRetries(triedPlan, tried)) {
+        const retried = await tryVariant(planner.planWith(plan.trialIndex, faults));
+        if (retried.kind === 'ends-search') return retried.variant;
+      }
+      return undefined;
+    };
+    const tryFaults = async (faults: readonly ChaosFault[]): Promise<TriedVariant> => {
+      const variant = planner.planWith(plan.trialIndex, faults);
+      const tried = await tryVariant(variant);
+      const last = tried.kind === 'goes-on' && (await tryRetries(variant, tried.struck));
+      return last ? { kind: 'ends-search', variant: last } : tried;
     };
     const logExchange = async (
       exchange: Exchange,
@@ -152,6 +168,8 @@ export async function createStepSearch(
       const named =
         target === 'event' ? plan : planner.planWith(plan.trialIndex, callAim.nameUnaimedFaults(offers[0]!));
       if ((await judge(named, trial)) === 'ends-search') return findings.conclude(named);
+      const lastRetry = await tryRetries(named, trial);
+      if (lastRetry) return findings.conclude(lastRetry);
       // Only a function that must connect shows that the client recovers.
       const { actions } = requireConnectionSystem(plan.pattern);
       const asking = offers.find(({ name }) => !actions?.names.includes(name));
@@ -167,6 +185,8 @@ export async function createStepSearch(
       return findings.conclude(exchangeLog && (await raceTimers(callAim, exchangeLog, pauses)));
     }
     if ((await judge(plan, trial)) === 'ends-search') return findings.conclude(plan);
+    const lastRetry = await tryRetries(plan, trial);
+    if (lastRetry) return findings.conclude(lastRetry);
     const aim = getAim(target, plan);
     const log = await logExchange(aim);
     const steps = readSteps(aim, log);

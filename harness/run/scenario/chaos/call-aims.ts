@@ -10,6 +10,7 @@ import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import { getOutageLength, getSettlingTime } from '../../../base/programs/aim-times.ts';
 import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
+import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { noticesSilence } from '../../../base/watching.ts';
 import { formatLength } from '../../../judge/scoring/programs/trial-wording.ts';
@@ -24,6 +25,8 @@ const HEAL_LEAD_MS: Ms = 0.002;
 const PROMPT_CALL_DELAY_MS: Ms = 0.002;
 /** By then a client has finished closing, and `stays-closed` counts its attempts. */
 const LATE_CALL_DELAY_MS: Ms = 2000;
+/** The times of the scenario `deployment`. */
+const DEPLOYMENT = { promises: 2, gracePromises: 0.25 };
 const INSTANT_MS: Ms = 1;
 /** The time between two control events, which is no simple share of an interval. */
 const CONTROL_GAP_PROMISES = 0.07;
@@ -90,6 +93,7 @@ export class CallAim implements Exchange {
   readonly #target: CallTarget;
   readonly #situation: Situation;
   readonly #promise: Ms;
+  readonly #actions: readonly string[];
 
   constructor(target: CallTarget, { pattern, nodes, trialIndex, repetition = trialIndex }: TrialPlan) {
     const system = requireConnectionSystem(pattern);
@@ -97,6 +101,7 @@ export class CallAim implements Exchange {
     const situation = SITUATIONS[target][repetition % SITUATIONS[target].length]!;
     this.#situation = situation.fault === 'drop' && !noticesSilence(system) ? { fault: 'refuse' } : situation;
     this.#promise = getPromise(system);
+    this.#actions = system.actions?.names ?? [];
     this.client = nodes.find(({ id }) => id !== 'server')!.id;
     this.reconnects = this.#situation.fault !== undefined;
     this.from = getSettlingTime(this.#promise) * (this.#isConnectedPage ? 2 : 1);
@@ -156,6 +161,7 @@ export class CallAim implements Exchange {
         .slice(1)
         .map((prompt) => this.#buildLateFaults(prompt)),
       ...(this.#meetsBacklog ? listPrompts(Infinity).map((prompt) => this.#buildBacklogFaults(prompt)) : []),
+      ...(this.#target === 'give-up' ? this.#listCallsAfterDeployment(offers) : []),
     ];
   }
 
@@ -176,6 +182,21 @@ export class CallAim implements Exchange {
       { ...traffic, at: roundToMicroseconds(at - BACKLOG_LEAD_MS), ...BACKLOG },
       buildPromptFault(this.client, prompt, at),
     ];
+  }
+
+  /** A client that outlasts refusals may still give up at a clean close or a 502, as an `EventSource` does. */
+  #listCallsAfterDeployment(offers: readonly Offer[]): ChaosFault[][] {
+    const { client, from } = this;
+    const length = DEPLOYMENT.promises * this.#promise;
+    const grace = formatDurationExact(DEPLOYMENT.gracePromises * this.#promise);
+    const deployment = [
+      buildLinkFault(client, 'bad-gateway', from, length),
+      { fault: 'shutdown', node: 'server', by: 'close-or-signal', exact: true, grace, at: from, for: length },
+    ];
+    const callAt = getCallWindow(this.#target, this.#promise);
+    return offers
+      .filter(({ name }) => !this.#actions.includes(name))
+      .map(({ name }) => [...deployment, buildCallFault(client, name, callAt)]);
   }
 
   #buildLateFaults(prompt: Prompt): ChaosFault[] {

@@ -18,19 +18,17 @@ export async function getCalibratedSystem(
   plan: PlanCalibrationTrial,
 ): Promise<ConnectionSystemConfiguration> {
   const system = await answerOpenQuestions(described, plan);
-  const { chaos } = scenario;
-  const mayCall = chaos !== undefined && [undefined, 'call', 'give-up'].includes(chaos.aim);
-  if (system.offering === undefined || !(mayCall || mayClose(scenario))) return system;
+  if (system.offering === undefined || !mayCall(scenario)) return system;
   const { actions, stops } = await loadOncePerRun(['offers', system.file, system.params], async () => {
     const { classifyOfferedFunctions } = await import('./offers.ts');
     return classifyOfferedFunctions(system, plan);
   });
-  return { ...system, ...(mayCall && actions && { actions }), ...(stops && { stops }) };
+  return { ...system, ...(actions && { actions }), ...(stops && { stops }) };
 }
 
-/** Whether a scenario may call a function that closes a client. */
-function mayClose({ chaos, phases }: ScenarioBody): boolean {
-  if (chaos?.aim === 'close' || chaos?.aim === 'event') return true;
+/** Whether a scenario may call an offered function, also in place of close(). Any search may. */
+function mayCall({ chaos, phases }: ScenarioBody): boolean {
+  if (chaos !== undefined) return true;
   return phases
     .flatMap(({ faults }) => faults)
     .some((spec) => spec.fault === 'call' || (spec.fault === 'shutdown' && spec.node !== 'server'));

@@ -1,6 +1,6 @@
 /**
- * Finds out which of a client's offered functions send data (actions) and which stop the client, by calling
- * each on a healthy link.
+ * Finds out which of a client's offered functions need not connect (actions) and which stop the client, by
+ * calling each on a healthy link, and if need be in an outage.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -8,12 +8,12 @@ import type { ConnectionSystemConfiguration } from '../../../../base/model/candi
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { OfferedActions } from '../../../../base/model/connection.ts';
 import { getOutageLength, getSettlingTime } from '../../../../base/programs/aim-times.ts';
-import { isStopFunctionName } from '../../../../base/programs/function-names.ts';
+import { isConnectFunctionName, isStopFunctionName } from '../../../../base/programs/function-names.ts';
 import { sumBy } from '../../../../base/stats/arrays.ts';
 import { getPromise, getRecoveryLimit } from '../../../../base/subject.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { ConnectionHistory } from '../../../../judge/scoring/programs/connection-rules/history.ts';
-import type { LoggedTrial } from '../../../../trace/trace.ts';
+import type { LoggedTrial, RecordedTrial } from '../../../../trace/trace.ts';
 import { VirtualTrialPool } from '../../../programs/virtual/pool.ts';
 import type { ScenarioInput } from '../../schema.ts';
 import { limitCalibrationTime } from './time-limit.ts';
@@ -23,6 +23,11 @@ import { COMMON_KEYS } from './trials.ts';
 /** A client may collect messages for this long before it sends them. A judgement call. */
 const MAX_SEND_DELAY_MS: Ms = 2000;
 
+/** An attempt that a call has begun follows within this time, which covers fetching a token. A judgement call. */
+const MAX_DIAL_DELAY_MS: Ms = 2000;
+/** By then a client has seen its connection reset, and waits to retry. A judgement call. */
+const RETRY_WAIT_OFFSET_MS: Ms = 20;
+
 type Faults = NonNullable<ScenarioInput['faults']>;
 type Simulate = (length: Ms, faults: Faults) => Promise<LoggedTrial>;
 
@@ -30,11 +35,20 @@ type ClassifiedOffers = Pick<ConnectionSystemConfiguration, 'actions' | 'stops'>
 
 interface ProbedOffer {
   readonly name: string;
-  readonly kind: 'action' | 'stop' | 'other';
+  /** What a call does on a healthy link. A function that `asks` is expected to connect. */
+  readonly kind: 'sends' | 'stop' | 'asks' | 'quiet';
+}
+
+/** A trial in which connections are refused for as long as in `call-after-outage`, without a call. */
+interface Outage {
+  readonly from: Ms;
+  readonly until: Ms;
+  readonly fault: Faults[number];
+  readonly trial: RecordedTrial;
 }
 
 /**
- * Finds the offered functions of a client that send data (`actions`), and those that stop it (`stops`). Finds
+ * Finds the offered functions of a client that need not connect (`actions`), and those that stop it (`stops`). Finds
  * nothing if the programs cannot run in virtual time.
  */
 export function classifyOfferedFunctions(
@@ -53,11 +67,10 @@ export function classifyOfferedFunctions(
       const offers = await probeOffers(simulate, getPromise(system));
       const listNames = (wanted: ProbedOffer['kind']): string[] =>
         offers.filter(({ kind }) => kind === wanted).map(({ name }) => name);
-      const actions = listNames('action');
+      const actions = await findActions(simulate, system, listNames('sends'), listNames('quiet'));
       const stops = listNames('stop');
-      const reconnects = actions.length > 0 && (await measureRetries(simulate, system));
       return {
-        ...(reconnects && { actions: { names: actions, reconnects } }),
+        ...(actions && { actions }),
         ...(stops.length > 0 && { stops: { names: stops, areOnlyOffers: stops.length === offers.length } }),
       };
     } catch (error) {
@@ -86,18 +99,61 @@ async function probeOffers(simulate: Simulate, promise: Ms): Promise<ProbedOffer
 
   const offers: ProbedOffer[] = [];
   for (const { name } of controlHistory.list('offered', client)) {
-    const call = { fault: 'call', node: client, function: name, at: `${callAt}ms`, for: '1ms' } as const;
-    const called = await simulate(end, [call]);
+    const called = await simulate(end, [buildCall(client, name, callAt)]);
     // A message may take the place of a heartbeat, so fewer bytes show one too.
     const hasSent = ![0, countSentBytes(control)].includes(countSentBytes(called));
     const history = new ConnectionHistory(called.trial);
-    const isAction = hasSent && isDeepStrictEqual(listOpenReports(history, client), usual);
+    const hasSameConnections = isDeepStrictEqual(listOpenReports(history, client), usual);
     const hasClosed =
       countSurvivors(history, client, callAt) === 0 && countSurvivors(controlHistory, client, callAt) > 0;
     if (hasClosed && isStopFunctionName(name)) offers.push({ name, kind: 'stop' });
-    else offers.push({ name, kind: isAction ? 'action' : 'other' });
+    else if (hasSameConnections && hasSent) offers.push({ name, kind: 'sends' });
+    else {
+      // A function that ends a connection, and is no stop function, must replace it.
+      const hasActed = !hasSameConnections || connectsSooner(called.trial, control.trial, callAt);
+      offers.push({ name, kind: hasActed || isConnectFunctionName(name) ? 'asks' : 'quiet' });
+    }
   }
   return offers;
+}
+
+/** @param quietWhileConnected the functions that did nothing on a healthy link, and are not named to connect */
+async function findActions(
+  simulate: Simulate,
+  system: ConnectionSystemConfiguration,
+  sending: readonly string[],
+  quietWhileConnected: readonly string[],
+): Promise<OfferedActions | undefined> {
+  if (sending.length + quietWhileConnected.length === 0) return undefined;
+  const outage = await simulateOutage(simulate, system);
+  const quietNames: string[] = [];
+  for (const name of quietWhileConnected)
+    if (!(await connectsWhileDown(simulate, outage, name))) quietNames.push(name);
+  const names = [...sending, ...quietNames];
+  if (names.length === 0) return undefined;
+  return { names, ...(quietNames.length > 0 && { quietNames }), reconnects: readRetries(outage) };
+}
+
+/** Calls a function while the client waits to retry, and after the outage, when it may have given up. */
+async function connectsWhileDown(simulate: Simulate, outage: Outage, name: string): Promise<boolean> {
+  const client = new ConnectionHistory(outage.trial).clients[0]!;
+  for (const callAt of [outage.from, outage.until].map((at) => at + RETRY_WAIT_OFFSET_MS)) {
+    const length = Math.max(callAt + MAX_DIAL_DELAY_MS, outage.until);
+    const { trial } = await simulate(length, [outage.fault, buildCall(client, name, callAt)]);
+    if (connectsSooner(trial, outage.trial, callAt)) return true;
+  }
+  return false;
+}
+
+/** Whether an attempt follows a call sooner than in the same trial without that call. */
+function connectsSooner(called: RecordedTrial, control: RecordedTrial, callAt: Ms): boolean {
+  const findAttemptTime = (trial: RecordedTrial): Ms =>
+    new ConnectionHistory(trial).list('connect').find(({ at }) => at >= callAt)?.at ?? Infinity;
+  return findAttemptTime(called) < Math.min(findAttemptTime(control), callAt + MAX_DIAL_DELAY_MS);
+}
+
+function buildCall(client: NodeId, name: string, at: Ms): Faults[number] {
+  return { fault: 'call', node: client, function: name, at: `${at}ms`, for: '1ms' };
 }
 
 /**
@@ -114,16 +170,16 @@ function countSurvivors(history: ConnectionHistory, client: NodeId, time: Ms): n
     ).length;
 }
 
-/** The outage is as long as that of `call-after-outage`. */
-async function measureRetries(
-  simulate: Simulate,
-  system: ConnectionSystemConfiguration,
-): Promise<OfferedActions['reconnects']> {
+async function simulateOutage(simulate: Simulate, system: ConnectionSystemConfiguration): Promise<Outage> {
   const promise = getPromise(system);
   const from = Math.ceil(getSettlingTime(promise));
   const until = from + Math.ceil(getOutageLength('give-up', promise));
-  const outage = { fault: 'partition', kind: 'refuse', at: `${from}ms`, for: `${until - from}ms` } as const;
-  const { trial } = await simulate(until + getRecoveryLimit(system), [outage]);
+  const fault = { fault: 'partition', kind: 'refuse', at: `${from}ms`, for: `${until - from}ms` } as const;
+  const { trial } = await simulate(until + getRecoveryLimit(system), [fault]);
+  return { from, until, fault, trial };
+}
+
+function readRetries({ from, until, trial }: Outage): OfferedActions['reconnects'] {
   const lastAttemptAt = new ConnectionHistory(trial).list('connect').at(-1)?.at ?? 0;
   if (lastAttemptAt >= until) return 'after-outage';
   return lastAttemptAt >= from ? 'after-reset' : 'never';
