@@ -111,6 +111,11 @@ export type EffectAfterClose = 'send' | 'send-on-closed' | 'error' | 'heartbeat-
 export type PageAction =
   /** The page has sent a message because of the event `offline`. */
   | { readonly kind: 'pinged-on-offline' }
+  /**
+   * The browser has failed something at once, because the page is offline. A `connection` is a WebSocket or the
+   * request for an event stream.
+   */
+  | { readonly kind: 'failed-offline'; readonly subject: 'connection' | 'request' }
   /** The browser begins an attempt by itself, as it does for an `EventSource`. */
   | { readonly kind: 'browser-retried' }
   /** The application has closed its client for good. What the page still does is recorded from now on. */

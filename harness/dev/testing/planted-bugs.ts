@@ -162,10 +162,18 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'gives-up',
     scenario: withFault({ fault: 'crash', node: 'server', exact: true }, '1s'),
-    edits: [[RECONNECT, `(globalThis.tries = (globalThis.tries ?? 0) + 1) < 3 && ${RECONNECT}`]],
+    edits: [[RECONNECT, `(globalThis.tries = (globalThis.tries ?? 0) + 1) < 2 && ${RECONNECT}`]],
     rule: 'no-further-attempt',
     line: RECONNECT,
     repair: { advice: 'lead to the next one', edits: 'undo' },
+  },
+  {
+    name: 'runs-out',
+    scenario: withFault({ fault: 'crash', node: 'server', exact: true }, '1s'),
+    edits: [[RECONNECT, `(globalThis.tries = (globalThis.tries ?? 0) + 1) < 3 && ${RECONNECT}`]],
+    rule: 'attempts-run-out',
+    line: RECONNECT,
+    repair: { advice: 'cap the delay instead of the attempts', edits: 'undo' },
   },
   {
     name: 'backoff',

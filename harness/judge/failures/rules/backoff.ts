@@ -2,6 +2,7 @@
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatLength, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { diagnoseMissingConnection } from './no-recovery.ts';
+import { findRetryTimer } from './retry-timer.ts';
 import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
 
 export function explainKeptBackoff(
@@ -13,7 +14,7 @@ export function explainKeptBackoff(
     after: at - index.sameMoment,
     until: at + index.sameMoment,
   });
-  const retry = attempt && index.getTriggeringTimer(attempt);
+  const retry = attempt && findRetryTimer(index, attempt);
   if (!retry || retry.set.at < since - index.sameMoment) return undefined;
   return {
     diagnosis: {

@@ -543,8 +543,15 @@ describe('a process that outlives close() at 5 s', () => {
       });
     });
 
+    test('is kept alive by one that is still pending', () => {
+      expect(diagnoseAlive([closed, timeout])).toMatchObject({
+        diagnosis: { rule: 'timer-after-close', evidence: expect.stringContaining('waits for 4 s') },
+        call: { site: 2 },
+      });
+    });
+
     test.each<Case>([
-      ['that is still pending', [timeout]],
+      ['that keeps no process alive', [timeout, client.unref(4000, 2)]],
       ['that fired without an exit', [timeout, client.fire(8000, 2)]],
       ['that fired before close()', [client.setTimeout(0, 1, 4000), client.fire(4000, 1), client.exit(8000)]],
     ])('%s has no finding', (_, events) => {

@@ -14,7 +14,7 @@ import {
 import type { RuleContext } from './rule.ts';
 
 /** A timer this short may only defer the work of the timer that has set it. */
-const MAX_DEFERRAL_MS: Ms = 10;
+export const MAX_DEFERRAL_MS: Ms = 10;
 /** The same holds for a timer with at most this share of the other's delay. A judgement call. */
 const MAX_DEFERRAL_SHARE = 0.25;
 

@@ -204,6 +204,36 @@ describe('wall-clock', () => {
   });
 });
 
+describe('a timer from the opening of connection 3, which replaces it although data arrives', () => {
+  const connectAndLose = (at: number, connection: number, hasTimer: boolean): LiteralEvents => [
+    client.attempt(at, connection),
+    hasTimer ? [client.setTimeout(at, connection + 1, 2000, { site: 1 })] : [],
+    client.closed(at + 100, connection),
+  ];
+  const replaceThird = [
+    client.attempt(3000, 3),
+    client.open(3010, 3),
+    client.receive(4000, 3),
+    ...client.fireAndDestroy(5000, 1, 3),
+    client.attempt(5000, 4),
+  ];
+
+  test.each([
+    ['is a time limit if every attempt has one', true, true, 'input-ignored'],
+    ['is a retry if an earlier retry had none', false, false, 'duplicate-retry'],
+    ['can be either if only the first attempt had none', false, true, undefined],
+  ])('%s', (_, ofFirst, ofSecond, rule) => {
+    const earlier = [...connectAndLose(0, 1, ofFirst), ...connectAndLose(1000, 2, ofSecond)];
+    const { diagnosis, call } = diagnose([...earlier, deadline, replaceThird], {}, 3);
+    expect([diagnosis?.rule, call.site]).toEqual([rule, 1]);
+  });
+
+  test('is a retry if it was set before the attempt began', () => {
+    const events = [...connectAndLose(0, 1, false), client.setTimeout(2500, 1, 2500), replaceThird];
+    expect(diagnose(events, {}, 3).diagnosis.rule).toBe('duplicate-retry');
+  });
+});
+
 describe('duplicate-retry', () => {
   const firstEnded = client.closed(3000);
   const replaceSecond = [...client.fireAndDestroy(5000, 1, 2), client.attempt(5000, 3)];

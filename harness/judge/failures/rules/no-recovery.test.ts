@@ -197,7 +197,7 @@ describe('no-further-attempt', () => {
         cause: 'The client made no further attempt to connect.',
         evidence:
           'After connection #1 closed at 3.000 s, the client did not try again in the remaining 9 s of the trial.',
-        fix: 'Make every end of a connection or an attempt lead to the next one, and cap the delay. Look for a limit, an error code, a state or an await that keeps this one from it. A limit on attempts must start again with each connection; if it is intended, accept this failure. If this class leaves reconnecting to its owner, start that owner in client(). If the client connects only when it is used, export `connectOnDemand`.',
+        fix: expect.stringContaining('lead to the next one'),
       },
       events: ['closed at 3000'],
       call: { site: CALL_SITES.connect, skipsTransport: true },
@@ -253,6 +253,40 @@ describe('no-further-attempt', () => {
     ['the client tried again after the check', [lost, client.attempt(10_001, 2)]],
   ])('is not diagnosed if %s', (_, events) => {
     expect(diagnose(events)).toBeUndefined();
+  });
+});
+
+describe('attempts-run-out', () => {
+  const failAt = (at: number, connection: number, code = 'ECONNREFUSED'): LiteralEvents => [
+    ...retryAt(at, connection),
+    client.socketError(at, code, connection),
+    client.closed(at, connection),
+  ];
+  const failOffline = (at: number, subject: 'connection' | 'request') =>
+    ({ kind: 'failed-offline', node: 'client', at, subject }) as const;
+
+  test.each<[string, LiteralEvents, string]>([
+    ['two attempts that failed alike', [...failAt(4000, 2), ...failAt(5000, 3)], 'attempts-run-out'],
+    ['one attempt', failAt(4000, 2), 'no-further-attempt'],
+    ['a new error', [...failAt(4000, 2), ...failAt(5000, 3, 'ETIMEDOUT')], 'no-further-attempt'],
+  ])('a stop after %s', (_, events, rule) => {
+    expect(diagnose([lost, ...events]).diagnosis.rule).toBe(rule);
+  });
+
+  test('counts the attempts of a page that was offline', () => {
+    const events = [3500, 4000, 4500].map((at) => failOffline(at, 'connection'));
+    expect(diagnose([lost, events]).diagnosis).toMatchObject({
+      rule: 'attempts-run-out',
+      evidence: expect.stringContaining('After 3 failed attempts, the last of which ended at 4.500 s while'),
+    });
+  });
+
+  test('does not decide whether other requests were attempts', () => {
+    const events = [3500, 4000].map((at) => failOffline(at, 'request'));
+    expect(diagnose([lost, events]).diagnosis).toMatchObject({
+      rule: 'no-further-attempt',
+      evidence: expect.stringMatching(/opened no socket .* 2 requests failed offline/),
+    });
   });
 });
 

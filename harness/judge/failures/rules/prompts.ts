@@ -9,6 +9,7 @@ import {
 import { formatLength, nameConnection, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { isCausedByInput } from '../log-index.ts';
 import { referToAttempt } from './drop.ts';
+import { findRetryTimer } from './retry-timer.ts';
 import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
 
 type Attempt = EventOfKind<'connect'>;
@@ -41,7 +42,7 @@ export function explainPromptedDuplicate(
       events: [other, prompt.event, own],
       call: referToAttempt(context, own),
     };
-  const retry = index.getTriggeringTimer(other);
+  const retry = findRetryTimer(index, other);
   if (!retry) return undefined;
   const retried = `${nameTimer(retry)}, set at ${formatTime(context, retry.set)}, began ${nameConnection(other.connection)} at ${formatTime(context, other)}`;
   const finding = { events: [retry.set, prompt.event, own, other], call: { site: retry.set.site } };

@@ -1,20 +1,29 @@
 /** Tells the deadline of a connection from the timers that have nothing to do with it. */
+import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
-import { findChainOrigin, isCausedByInput, type TimerHistory } from '../log-index.ts';
+import { findChainOrigin, type TimerHistory } from '../log-index.ts';
 import { listClosingCalls } from './drop.ts';
 import { nameTimer, type RuleContext } from './rule.ts';
 import { findTimedHeartbeat } from './stopped-heartbeats.ts';
 
-/** Whether the input of a connection has restarted or cleared a timer, or another timer of the same line. */
+/**
+ * Whether the input of a connection has restarted or cleared a timer, or another timer of the same line.
+ * @param connection undefined for any that was reported up, which leaves out the requests of an HTTP library
+ */
 export function isDeadlineOf(
   { index }: RuleContext,
   timer: TimerHistory,
   connection: number | undefined,
 ): boolean {
+  const connections = new Set(
+    connection === undefined ? index.list('up', timer.set.node).map((up) => up.connection) : [connection],
+  );
+  const isInput = (event: TrialEvent): boolean => {
+    const trigger = 'trigger' in event ? event.trigger : undefined;
+    return trigger?.kind === 'input' && (connections.has(undefined) || connections.has(trigger.connection));
+  };
   const isStoppedByInput = ({ lineage, changes }: TimerHistory): boolean =>
-    [...changes, ...lineage.slice(1, 2).map(({ set }) => set)].some((event) =>
-      isCausedByInput(event, connection),
-    );
+    [...changes, ...lineage.slice(1, 2).map(({ set }) => set)].some(isInput);
   if (timer.lineage.some(isStoppedByInput)) return true;
   // A timer that waits for the answer to a ping is a new one each time.
   const earlier = index

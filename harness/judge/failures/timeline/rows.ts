@@ -235,6 +235,8 @@ export class RowBuilder {
         return this.#evidence.has(event) ? row('log', EFFECTS_AFTER_CLOSE[event.effect]) : undefined;
       case 'call-refused':
         return row('log', `${event.name}() refuses: ${event.message}`);
+      case 'failed-offline':
+        return row('socket', `a ${event.subject} fails: the page is offline`);
       case 'token-refused':
         return row('log', 'answers 401: the token has expired');
       case 'wall-clock-read':

@@ -5,10 +5,9 @@ import type { Ms } from '../../../../base/model/cluster.ts';
 import { setBrowserTimer } from './browser-timer.ts';
 import type { PageContext } from './context.ts';
 import { defineEventHandlers, defineReadyStates } from './event-handlers.ts';
-import type { PageHttpClient, PageResponse } from './http-client.ts';
+import { EVENT_STREAM, type PageHttpClient, type PageResponse } from './http-client.ts';
 
 const READY_STATES = ['CONNECTING', 'OPEN', 'CLOSED'] as const;
-const EVENT_STREAM = 'text/event-stream';
 /** Chromium's `EventSource::kDefaultReconnectDelay`. */
 const DEFAULT_RETRY_DELAY_MS: Ms = 3000;
 

@@ -8,6 +8,7 @@ import { listBrowserHeaders } from './headers.ts';
 
 /** About the round trip to a nearby server. A judgement call. */
 const LOCAL_ANSWER_DELAY_MS: Ms = 10;
+export const EVENT_STREAM = 'text/event-stream';
 const NOT_FOUND = 404;
 /** The answer of a server that speaks only WebSocket. */
 const UPGRADE_REQUIRED = 426;
@@ -40,6 +41,8 @@ export interface HttpClientOptions {
 export class PageHttpClient {
   readonly #page: PageContext;
   readonly #options: HttpClientOptions;
+  /** The paths at which the server has answered with an event stream. */
+  readonly #streamPaths = new Set<string>();
 
   constructor(page: PageContext, options: HttpClientOptions) {
     this.#page = page;
@@ -70,6 +73,8 @@ export class PageHttpClient {
     if (scope.hasEnded) throw new Error('the Worker has ended');
     if (state.is('offline')) {
       await new Promise<void>((resolve) => setBrowserTimer(resolve, OFFLINE_FAILURE_DELAY_MS));
+      const subject = this.#isForEventStream(request) ? 'connection' : 'request';
+      if (!request.isBeacon) this.#page.activity.report({ kind: 'failed-offline', subject });
       throw new Error('the page is offline');
     }
     const { host } = request.url;
@@ -85,6 +90,7 @@ export class PageHttpClient {
       return this.answerLocally(request);
     }
     servedHosts.add(host);
+    if (answer.headers['content-type']?.includes(EVENT_STREAM)) this.#streamPaths.add(request.url.pathname);
     const headers = Object.entries(answer.headersDistinct).flatMap(([name, values = []]) =>
       values.map((value): [string, string] => [name, value]),
     );
@@ -95,6 +101,11 @@ export class PageHttpClient {
       body: this.#readBody(answer, request),
       cancel: () => void answer.destroy(),
     };
+  }
+
+  #isForEventStream({ url, headers }: PageRequest): boolean {
+    const accepted = Object.fromEntries(headers)['accept'];
+    return this.#streamPaths.has(url.pathname) || accepted?.includes(EVENT_STREAM) === true;
   }
 
   /** An answer without any delay would let a loop of requests stop virtual time. */

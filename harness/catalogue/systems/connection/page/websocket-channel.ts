@@ -55,7 +55,7 @@ export class WebSocketChannel {
     });
     this.#stopFollowingScope = page.scope.onEnd(() => this.#fail(CLOSE_CODES.goingAway));
     if (page.scope.hasEnded) this.#finish();
-    else if (page.state.is('offline')) this.#limitTime(OFFLINE_FAILURE_DELAY_MS);
+    else if (page.state.is('offline')) this.#failOffline();
     else if (page.server) this.#connect(connectLikeChromium(page.server), request);
   }
 
@@ -125,6 +125,13 @@ export class WebSocketChannel {
     if (this.#phase === 'open') this.#sendCloseFrame(code, '');
     this.#end = FAILED;
     this.#finish();
+  }
+
+  #failOffline(): void {
+    this.#cancelTimeLimit = setBrowserTimer(() => {
+      this.#page.activity.report({ kind: 'failed-offline', subject: 'connection' });
+      this.#finish();
+    }, OFFLINE_FAILURE_DELAY_MS);
   }
 
   #limitTime(limit: Ms): void {

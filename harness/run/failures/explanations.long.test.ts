@@ -1,0 +1,107 @@
+/** Applications whose first suspect is innocent: the cause, the line and the advice must still be right. */
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { packageRoot } from '../../base/util/host.ts';
+import { readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { simulate } from '../../dev/testing/short-file-runs.ts';
+
+async function run(source: string, ...words: string[]) {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'system.mjs': source });
+  symlinkSync(join(packageRoot(), 'node_modules'), join(cwd, 'node_modules'));
+  const { exitCode } = await simulate(cwd, ...words);
+  const [failure] = readLatestResult(cwd).failures ?? [];
+  const line = failure?.location && source.split('\n')[failure.location.line - 1];
+  return { exitCode, failure, line };
+}
+
+test('a second retry is blamed on its own timer, and not on that of a helper', async () => {
+  const source = `export const environment = 'browser';
+export const watchers = [];
+const readToken = (done) => setTimeout(done, 5);
+let failures = 0;
+export function client() {
+  readToken(() => {
+    const socket = new WebSocket('wss://example.com/live');
+    socket.onclose = () => setTimeout(client, 3000);
+    socket.onerror = () => failures++ === 0 && setTimeout(client, 4000);
+  });
+}`;
+  const { failure, line } = await run(source, 'server-restart');
+  expect(failure.diagnosis.rule).toBe('duplicate-retry');
+  expect(line).toContain('setTimeout(client');
+});
+
+const streamWithLimit = (limit: number) => `export const environment = 'browser';
+export const heartbeat = { message: 'data: 1\\n\\n', interval: '10s' };
+async function read() {
+  for (let failures = 0; failures < ${limit}; failures++) {
+    const abort = new AbortController();
+    let timer = setTimeout(() => abort.abort(), 20_000);
+    try {
+      const response = await fetch('/feed', { headers: { accept: 'text/event-stream' }, signal: abort.signal });
+      for await (const _ of response.body) {
+        failures = 0;
+        clearTimeout(timer);
+        timer = setTimeout(() => abort.abort(), 20_000);
+      }
+    } catch {}
+    clearTimeout(timer);
+    await new Promise((wake) => setTimeout(wake, 500));
+  }
+}
+export const client = () => void read();`;
+
+test('the attempts of an offline page are counted, and its advice is for a stream', async () => {
+  const { failure } = await run(streamWithLimit(4), 'offline');
+  expect(failure.diagnosis.rule).toBe('attempts-run-out');
+  expect(failure.diagnosis.evidence).toContain('After 3 failed attempts');
+  const never = await run(streamWithLimit(1), 'offline');
+  expect(never.failure.diagnosis.rule).toBe('no-further-attempt');
+  expect(never.failure.diagnosis.fix).not.toMatch(/close event|onopen/);
+});
+
+test.each([
+  ['attempts-run-out', 4, 0],
+  ['attempts-run-out', 1, 1],
+  ['no-further-attempt', 4, 0],
+])('the known failure %s, with a limit of %d, exits %d', async (rule, limit, expected) => {
+  const entry = `client:${rule}:system.mjs:no-recovery=offline/recovery@online+offline/recovery`;
+  expect((await run(streamWithLimit(limit), 'offline', '--known-failures', entry)).exitCode).toBe(expected);
+});
+
+test('the time limit of an HTTP request is not taken for the deadline of the connection', async () => {
+  const source = `import { createServer, get } from 'node:http';
+import WebSocket, { WebSocketServer } from 'ws';
+export const settings = { interval: 25_000, timeout: 10_000 };
+export const watchers = ['client'];
+export function server({ host, port }) {
+  const server = createServer((_, response) => response.end('token')).listen(port, host);
+  new WebSocketServer({ server }).on('connection', (socket) => setInterval(() => socket.send('beat'), 25_000));
+}
+export function client({ host, port }) {
+  const limit = setTimeout(() => {}, 30_000);
+  get({ host, port, path: '/token', agent: false }, (answer) => {
+    clearTimeout(limit);
+    answer.resume();
+    new WebSocket('ws://' + host + ':' + port);
+  });
+}`;
+  const { failure, line } = await run(source, 'silent');
+  expect(failure.diagnosis.rule).toBe('no-timer');
+  expect(line).toContain('new WebSocket');
+});
+
+test('a timeout that keeps the process alive has a cause and a line', async () => {
+  const source = `export const watchers = [];
+export function client({ host, port }) {
+  const socket = new WebSocket('ws://' + host + ':' + port);
+  setTimeout(() => {}, 86_400_000);
+  return () => socket.close();
+}`;
+  const { failure, line } = await run(source, 'client-close');
+  expect(failure.diagnosis.rule).toBe('timer-after-close');
+  expect(line).toContain('86_400_000');
+});
