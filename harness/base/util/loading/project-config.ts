@@ -52,7 +52,7 @@ export function isCompiledToCommonJs(file: string): boolean {
   return /\.c?tsx?$/.test(file) && hasCommonJsOutput(file, findOwningConfig(file)?.compilerOptions.module);
 }
 
-function listParentFolders(path: string): string[] {
+export function listParentFolders(path: string): string[] {
   const parent = dirname(path);
   return parent === path ? [] : [parent, ...listParentFolders(parent)];
 }

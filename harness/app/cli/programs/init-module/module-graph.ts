@@ -12,6 +12,7 @@ import {
   parseSourceFile,
 } from '../../../../base/util/loading/syntax.ts';
 import { readTextFile } from '../../../../base/util/text-files.ts';
+import { adviseOnOtherLanguage, adviseOnSyntaxError } from './unreadable.ts';
 
 type Node = ESTree.Node;
 export type NamedSyntaxNode = readonly [name: string, node: Node];
@@ -163,7 +164,7 @@ function parseEntry(file: string): ESTree.Program {
   if (!SCRIPT_EXTENSION.test(extension))
     throw new FlatlineError('invalid-file', 'the module is neither JavaScript nor TypeScript', {
       where: file,
-      fix: 'name the .ts or .js file that has the heartbeat, or leave the module out to start from an example',
+      fix: adviseOnOtherLanguage(file, source),
     });
   const typedLang = extension === '.tsx' ? 'tsx' : 'ts';
   const lang = extension.includes('t') ? typedLang : 'jsx';
@@ -173,5 +174,6 @@ function parseEntry(file: string): ESTree.Program {
   const line = source.slice(0, error.labels[0]?.start).split('\n').length;
   throw new FlatlineError('invalid-file', `cannot parse the module: ${error.message}`, {
     where: `${file}:${line}`,
+    fix: adviseOnSyntaxError(file, source, lang !== 'jsx'),
   });
 }

@@ -28,6 +28,8 @@ export interface StartupCodeContext {
   /** The functions to start, send and stop that were found among the module's own exports. */
   readonly siblings: ClientControlFunctions;
   readonly connectsOnImport: boolean;
+  /** Whether the project's React is older than version 18. */
+  readonly hasLegacyReact: boolean;
   /** Imports an export into the generated file, and returns its name there. */
   bind(exportName: string): string;
 }
@@ -36,6 +38,24 @@ const NO_STOP = '// To test a shutdown too, return a function that stops it.';
 const UNKNOWN_FRAMEWORK = formatOpenStep(
   'if this is a hook of React or Vue, call it inside a mounted component.',
 );
+
+const REACT_MOUNTING = {
+  import: "import { createRoot } from 'react-dom/client';",
+  mount: (element: string) => [
+    "const root = createRoot(document.createElement('div'));",
+    `root.render(${element});`,
+  ],
+  unmount: 'root.unmount()',
+};
+
+const LEGACY_REACT_MOUNTING = {
+  import: "import ReactDOM from 'react-dom';",
+  mount: (element: string) => [
+    "const root = document.createElement('div');",
+    `ReactDOM.render(${element}, root);`,
+  ],
+  unmount: 'ReactDOM.unmountComponentAtNode(root)',
+};
 
 export class StartupCodeWriter {
   readonly #start: ClientEntryPoint;
@@ -91,6 +111,7 @@ export class StartupCodeWriter {
   #renderInReact(): DraftedStartupCode {
     const { creation } = this.#start;
     const connecting = this.#renderConnect((call) => `useEffect(() => void ${call}, []);`);
+    const mounting = this.#context.hasLegacyReact ? LEGACY_REACT_MOUNTING : REACT_MOUNTING;
     const isHook = creation.kind === 'hook';
     const created = this.#renderCreation(creation);
     const component = [
@@ -103,14 +124,13 @@ export class StartupCodeWriter {
       isAsync: false,
       imports: [
         `import { createElement${connecting.length > 0 ? ', useEffect' : ''} } from 'react';`,
-        "import { createRoot } from 'react-dom/client';",
+        mounting.import,
       ],
       statements: [
         ...(isHook ? component : []),
-        "const root = createRoot(document.createElement('div'));",
-        `root.render(${isHook ? 'createElement(App)' : created});`,
+        ...mounting.mount(isHook ? 'createElement(App)' : created),
         ...this.#renderOfferStatements(),
-        ...this.#renderUnmount('root'),
+        ...this.#renderUnmount(mounting.unmount),
       ],
     };
   }
@@ -133,7 +153,7 @@ export class StartupCodeWriter {
         `app${usesPinia ? '.use(createPinia())' : ''}.mount(document.createElement('div'));`,
         ...this.#renderConnect((call) => `${call};`),
         ...this.#renderOfferStatements(),
-        ...this.#renderUnmount('app'),
+        ...this.#renderUnmount('app.unmount()'),
       ],
     };
   }
@@ -201,11 +221,11 @@ export class StartupCodeWriter {
    * Renders the function that unmounts the component. It also stops the client, unless the client connects by
    * itself on creation.
    */
-  #renderUnmount(mounted: string): string[] {
+  #renderUnmount(unmount: string): string[] {
     const { stop, connectsIn } = this.#start;
-    if (!stop || connectsIn === 'creation') return [`return () => ${mounted}.unmount();`];
+    if (!stop || connectsIn === 'creation') return [`return () => ${unmount};`];
     const stopping = `instance?.${stop.name}(${this.#arguments.render(stop.code)});`;
-    return ['return () => {', ...indent([stopping, `${mounted}.unmount();`]), '};'];
+    return ['return () => {', ...indent([stopping, `${unmount};`]), '};'];
   }
 
   #renderStop(): string | undefined {

@@ -195,3 +195,38 @@ test.each([
   expect([exitCode, stderr]).toEqual([64, expect.stringContaining(`[${code}]`)]);
   expect(existsSync(join(cwd, 'flatline.config.ts'))).toBe(false);
 });
+
+test.each([
+  [{ 'node_modules/react/package.json': '{ "version": "16.14.0" }' }, 'react-dom'],
+  [{ 'package.json': '{ "dependencies": { "react": "^17.0.2" } }' }, 'react-dom'],
+  [{ 'package.json': '{ "dependencies": { "react": "^17 || ^18" } }' }, 'react-dom/client'],
+  [
+    {
+      'package.json': '{ "dependencies": { "react": "^17.0.2" } }',
+      'node_modules/react/package.json': '{ "version": "19.1.0" }',
+    },
+    'react-dom/client',
+  ],
+  [{ 'package.json': '{' }, 'react-dom/client'],
+])('with %j, a hook is mounted by %s', (files, specifier) => {
+  const folder = createTestFolder();
+  const hook = `import { useEffect } from 'react'; export function useFeed() { useEffect(() => { ${DIAL}; }); }`;
+  writeTestFiles(folder, { ...files, 'src/use-feed.js': hook });
+  const draft = renderSystemFile(join(folder, 'src/use-feed.js'), folder);
+  expect(draft).toContain(`from '${specifier}';`);
+  expect(draft.includes('unmountComponentAtNode')).toBe(specifier === 'react-dom');
+  expect(parseSource(draft)).toBeDefined();
+});
+
+test.each([
+  ['page.html', '<SCRIPT src="https://cdn.test/a.js"></SCRIPT><script src=/app.js?v=2>', 'connects: app.js.'],
+  ['page.html', '<script>new WebSocket("ws://a")</script>', 'move the inline script'],
+  ['feed.js', '/* @flow */\nexport function open(url: ?string) {}', 'flow-remove-types'],
+  ['feed.js', 'export function open(url: string) {}', 'flow-remove-types'],
+  ['feed.js', 'export class {', 'fix the syntax'],
+])('%s with %j is refused with the next step', async (module, source, step) => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { [module]: source, 'app.js': '' });
+  const { exitCode, stderr } = await init(cwd, module);
+  expect([exitCode, stderr.replace(/\s+/g, ' ')]).toEqual([64, expect.stringContaining(step)]);
+});

@@ -4,6 +4,7 @@ import { formatOpenStep } from '../../../../catalogue/systems/connection/unfinis
 import { listDeclarations, listExports, ModuleGraph } from './module-graph.ts';
 import { opensSocket } from './opens-socket.ts';
 import { describePlatform, type ModulePlatform } from './platform.ts';
+import { lacksCreateRoot } from './react-version.ts';
 import { chooseClientEntryPoint, findClientControlFunctions } from './starts.ts';
 import { type DraftedStartupCode, indent, renderOfferStatements, StartupCodeWriter } from './statements.ts';
 import { StaticValueResolver } from './values.ts';
@@ -22,6 +23,7 @@ const TAKEN_NAMES = [
   'createApp',
   'createElement',
   'createRoot',
+  'ReactDOM',
 ];
 const BROWSER_EXPORT = "export const environment = 'browser';";
 const ENVIRONMENT_LINES: Readonly<Record<ModulePlatform['environment'], readonly string[]>> = {
@@ -68,6 +70,7 @@ export function renderSystemFile(module: string, folder: string): string {
     platform,
     siblings,
     connectsOnImport,
+    hasLegacyReact: platform.framework === 'react' && lacksCreateRoot(module),
     bind,
   }).render();
   const renderImport = connectsOnImport ? renderLateImport : renderStaticImport;
