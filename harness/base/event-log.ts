@@ -102,7 +102,8 @@ export type ObservedAction =
   | { readonly kind: 'log'; readonly text: string; readonly continues?: true }
   /** The promise that `client()` returned has rejected. An uncaught error follows. */
   | { readonly kind: 'client-rejected' }
-  | { readonly kind: 'uncaught-error'; readonly message: string }
+  /** What is no `Error` lacks a stack. Only virtual time sets `lacksStack`. */
+  | { readonly kind: 'uncaught-error'; readonly message: string; readonly lacksStack?: true }
   | PageAction;
 
 export type EffectAfterClose = 'send' | 'send-on-closed' | 'error' | 'heartbeat-timer';

@@ -273,10 +273,10 @@ export function getErrorMessage(thrown: unknown): string {
 function describeThrownObject(thrown: object): string {
   const text = typeof thrown.toString === 'function' ? String(thrown as unknown) : '';
   if (text !== '' && !text.startsWith('[object ')) return text;
-  const { message, error, type, code, reason } = thrown as Record<string, unknown>;
+  const { message, error, type, code, status, reason } = thrown as Record<string, unknown>;
   if (typeof message === 'string' && message !== '') return message;
   if (error instanceof Error) return error.message;
-  const fields = Object.entries({ type, code, reason, error })
+  const fields = Object.entries({ type, code, status, reason, error })
     .filter(([, value]) => typeof value === 'number' || (typeof value === 'string' && value !== ''))
     .map(([name, value]) => `${name} ${JSON.stringify(value)}`);
   const kind = 'target' in thrown ? 'an event' : 'an object';

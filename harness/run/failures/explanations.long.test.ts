@@ -105,3 +105,20 @@ export function client({ host, port }) {
   expect(failure.diagnosis.rule).toBe('timer-after-close');
   expect(line).toContain('86_400_000');
 });
+
+test.each([
+  ["reject({ status: 401, token: 'hunter22' })", 'an object with status 401'],
+  ["reject('logged out')", 'logged out'],
+])('an unhandled %s has its reason and its line', async (rejection, reason) => {
+  const source = `export const watchers = [];
+export function client({ host, port }) {
+  const socket = new WebSocket('ws://' + host + ':' + port);
+  const session = new Promise((resolve, reject) => {
+    socket.onclose = () => ${rejection};
+  });
+  session.then(() => console.log('done'));
+}`;
+  const { failure, line } = await run(source, 'server-restart');
+  expect(failure.crashReason).toBe(`unhandled rejection: ${reason}`);
+  expect(line).toContain('socket.onclose');
+});

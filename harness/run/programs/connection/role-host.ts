@@ -17,6 +17,7 @@ import type {
 } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { PageState } from '../../../catalogue/systems/connection/page/state.ts';
 import { readHostTime } from '../../cluster/host-time.ts';
+import { describeBareRejection, findBareRejection, watchRejections } from '../bare-rejections.ts';
 import { parseProgramCallSite } from '../event-log/call-stack.ts';
 import { replaceWallClock } from '../wall-clock.ts';
 import { CommandHost } from './command/host.ts';
@@ -247,8 +248,11 @@ subscribe('net.client.socket', onSocket);
 subscribe('net.server.socket', onSocket);
 process.on('uncaughtException', (error) => {
   // A program that handles uncaught exceptions itself survives them in production too.
-  if (process.listenerCount('uncaughtException') === 1) reportFailure(error);
+  if (process.listenerCount('uncaughtException') > 1) return;
+  const rejection = findBareRejection(error);
+  reportFailure(rejection ? describeBareRejection(rejection) : error);
 });
+watchRejections();
 process.on('exit', () => live.flush());
 process.on('disconnect', killAll);
 process.on('message', (message: MessageToRole) => void carryOut(message).catch(reportFailure));

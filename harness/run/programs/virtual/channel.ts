@@ -24,6 +24,8 @@ export interface EventLogOrder {
   readonly keepsPayloads: boolean;
   /** Leaves out timers, reads and calls, so that a busy timer cannot crowd the messages out. */
   readonly isNetworkOnly?: true;
+  /** Finds the line of an unhandled rejection that has no stack. */
+  readonly tracesRejections?: true;
 }
 
 export type VirtualTrialOutcome =

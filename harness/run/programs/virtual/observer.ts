@@ -15,6 +15,7 @@ import type { DatagramObserver, VirtualHost } from './network/host.ts';
 import type { VirtualNetwork } from './network/network.ts';
 import type { UdpPacket } from './network/packet.ts';
 import type { TcpConnection } from './network/tcp.ts';
+import { RejectionTracer } from './rejection-tracer.ts';
 import { installProbeHooks } from './runtime/probe-hooks.ts';
 import type { ProcessObserver } from './runtime/process.ts';
 
@@ -27,6 +28,7 @@ export class SimulationObserver implements DatagramObserver {
   readonly #taps = new Map<string, MessageTap>();
   readonly #datagramNumbers = new WeakMap<UdpPacket, number>();
   readonly #openSockets = new Map<NodeId, number>();
+  readonly #rejections: RejectionTracer | undefined;
   #datagramCount = 0;
   #isFinished = false;
 
@@ -35,6 +37,7 @@ export class SimulationObserver implements DatagramObserver {
     this.#plan = plan;
     this.#network = network;
     this.#order = order;
+    this.#rejections = order?.tracesRejections && new RejectionTracer();
     if (!order) return;
     network.datagramObserver = this;
     if (order.isNetworkOnly || !installProbeHooks())
@@ -53,9 +56,14 @@ export class SimulationObserver implements DatagramObserver {
     return {
       probe,
       record,
-      recordUncaughtError: ({ message, stack }) => {
-        const action = { kind: 'uncaught-error', message } as const;
-        if (probe) probe.record(action, undefined, parseProgramCallSite(stack));
+      recordUncaughtError: ({ message, stack }, rejection) => {
+        const action = {
+          kind: 'uncaught-error',
+          message,
+          ...(rejection && { lacksStack: true as const }),
+        } as const;
+        const site = rejection ? this.#rejections?.findSite(rejection) : probe && parseProgramCallSite(stack);
+        if (probe) probe.record(action, undefined, site);
         else record(action);
       },
       watchConnection: (connection) => this.#watchConnection(node, connection, probe),
@@ -89,6 +97,7 @@ export class SimulationObserver implements DatagramObserver {
    */
   finish(folder: string, origin: Ms): void {
     this.#isFinished = true;
+    this.#rejections?.stop();
     if (testsConnectionSystem(this.#plan)) writeSummaryEvents(folder, this.recorder.buildSummary(origin));
     if (this.#order) writeEventLog(this.#order.path, this.recorder.buildLog(origin));
   }

@@ -14,7 +14,7 @@ import type { LoggedTrial, RecordedTrial } from '../../../trace/trace.ts';
 import type { OrphanProcessReaper } from '../../cluster/live/reaper.ts';
 import { Semaphore } from '../../cluster/semaphore.ts';
 import type { OpeningStep } from '../connection/opening.ts';
-import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
+import type { EventLogOrder, TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { ChildReserve } from './child-reserve.ts';
 import {
   LocalExecutor,
@@ -112,8 +112,17 @@ export class VirtualTrialPool {
    * @returns undefined if the trial was skipped or stopped, or its child was lost
    */
   async replayWithEventLog(plan: TrialPlan, keepsPayloads: boolean): Promise<LoggedTrial | undefined> {
+    const logged = await this.#recordEventLog(plan, { keepsPayloads });
+    const lacksLine = logged?.log.events.some((event) => 'lacksStack' in event);
+    return lacksLine ? this.#recordEventLog(plan, { keepsPayloads, tracesRejections: true }) : logged;
+  }
+
+  async #recordEventLog(
+    plan: TrialPlan,
+    order: Omit<EventLogOrder, 'path'>,
+  ): Promise<LoggedTrial | undefined> {
     const folder = this.#createScratchPath();
-    const eventLog = { path: join(folder, 'events.jsonl'), keepsPayloads };
+    const eventLog = { path: join(folder, 'events.jsonl'), ...order };
     try {
       const { how } = await this.#runWhenFree(plan, { folder, eventLog }, () => undefined);
       const log =

@@ -1,4 +1,5 @@
 /** The ways in which a program ends by itself: with no work left, by `process.exit()`, or by an error. */
+import { describeBareRejection, findBareRejection } from '../../bare-rejections.ts';
 import { isSimulatorBug } from './call-site.ts';
 import { getCurrentProcess } from './current.ts';
 import { requireInternal } from './internals.ts';
@@ -59,8 +60,11 @@ export function handleUncaughtError(owner: VirtualProcess, thrown: unknown, orig
   try {
     owner.events.emit('uncaughtExceptionMonitor', thrown, origin);
     if (owner.events.emit('uncaughtException', thrown, origin)) return;
-    const error = describeThrown(thrown);
-    owner.observer?.recordUncaughtError(error);
+    const rejection = findBareRejection(thrown);
+    const error = describeThrown(rejection ? describeBareRejection(rejection) : thrown);
+    // An `EventTarget` throws the rejection of a listener as it is.
+    const asRejection = thrown instanceof Error ? rejection : { reason: thrown };
+    owner.observer?.recordUncaughtError(error, asRejection);
     process.exitCode = 1;
     owner.write('stderr', `${error.stack}\n`);
     exitProcess(owner, error);

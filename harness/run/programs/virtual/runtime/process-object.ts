@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { addProgramSecrets, selectSecretValues } from '../../../../base/secrets/program-secrets.ts';
+import { noteRejection } from '../../bare-rejections.ts';
 import { addContextSwitch, defineLocalProperty, getCurrentProcess, ProcessLocal } from './current.ts';
 import { handleIdleLoop } from './event-loop.ts';
 import { handleUncaughtError } from './exit.ts';
@@ -47,6 +48,7 @@ function installListeners(): void {
     if (name === 'beforeExit' && handleIdleLoop()) return true;
     const owner = getCurrentProcess();
     if (!owner) return emitReally.call(process, name, ...args);
+    if (name === 'unhandledRejection') noteRejection(args[0]);
     if (name === 'uncaughtException') handleUncaughtError(owner, args[0], args[1]);
     else if (name !== 'uncaughtExceptionMonitor' && !owner.hasEnded) return owner.events.emit(name, ...args);
     return true;
