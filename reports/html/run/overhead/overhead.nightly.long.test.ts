@@ -90,7 +90,7 @@ describeInChromium((openPage) => {
       ['every 100 ms fixed 950ms', 'lossy', '920 B/s 10 msg/s', '91 kB/s 990 msg/s'],
       ['every 250 ms fixed 2400ms', 'lossy', '368 B/s 4 msg/s', '36 kB/s 396 msg/s'],
     ]);
-    expect(rows[0]![7]).toMatch(/^9\.1 MB\/s /);
+    expect(rows[0]![6]).toMatch(/^9\.1 MB\/s /);
     expect(await page.locator('.links .winner:visible th').innerText()).toContain('every 100 ms');
     expect(problems).toEqual([]);
   });
