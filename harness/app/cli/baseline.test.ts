@@ -133,7 +133,8 @@ test.for([
   ['stream', 'retransmit', 'stream', 0],
   ['stream', 'drop', 'stream', 64],
   ['oneshot', 'drop', 'oneshot', 0],
-  ['oneshot', 'auto', 'stream', 0],
+  // The sides are comparable, and a stream costs more than the datagrams that `oneshot` stands in for.
+  ['oneshot', 'auto', 'stream', 1],
 ])(
   'a partition on %s of the kind %s against `auto` on %s exits %i',
   async ([before, kind, after, exitCode]) => {
