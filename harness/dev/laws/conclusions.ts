@@ -49,7 +49,8 @@ function run(args: readonly string[], cwd: string): Promise<CliResult> {
 async function runChoice({ args }: Choice): Promise<Result> {
   const cwd = createTestFolder();
   const { exitCode, stderr } = await run([...args, '--out', 'out'], cwd);
-  expect(exitCode, stderr).toBeLessThanOrEqual(1);
+  // A drawn threshold can fail, or be inconclusive.
+  expect(exitCode, stderr).toBeLessThanOrEqual(args.includes('--threshold') ? 2 : 1);
   return readLatestResult(cwd);
 }
 

@@ -19,8 +19,11 @@ const DRAWN = 'chaos';
 const forSystems = [...(await findSuite('connection')).scenarios, ...(await findSuite('cluster')).scenarios];
 /** These scenarios ask for a verdict at each interval, and are timed for it. */
 const forDetectors = (await findSuite('ci')).scenarios;
+/** The models in these scenarios have their systems' intervals, and refuse a sweep. */
+const forModels = (await findSuite('systems')).scenarios;
 const names = (await listBuiltInScenarios()).filter(
-  (name) => name !== REFUSED && name !== DRAWN && ![...forSystems, ...forDetectors].includes(name),
+  (name) =>
+    name !== REFUSED && name !== DRAWN && ![...forSystems, ...forDetectors, ...forModels].includes(name),
 );
 
 function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<PlannedScenario[]> {
