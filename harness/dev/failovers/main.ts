@@ -1,7 +1,8 @@
 /**
  * `npm run failovers` kills, silences, partitions and stops the leader of each system, saves the results in
  * docs/failovers.json and docs/failovers.md, and prints the tables. It takes hours, resumes where it stopped,
- * and exits 1 while trials are missing. docs/failovers.md lists its options.
+ * and exits 1 while trials are missing. After `--`, name systems to measure only those, and add `--again` to
+ * discard their earlier results.
  */
 import { writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
