@@ -23,6 +23,7 @@ export const CONNECTION_RULE_NAMES = [
   'one-connection',
   'no-leak',
   'no-storm',
+  'attempt-limit',
   'stays-closed',
   'clean-shutdown',
   'send-settles',

@@ -19,6 +19,7 @@ export const DEFECT_TEXTS = {
   'high-traffic': 'sends far too often',
   'stopped-heartbeats': 'still sends no heartbeat',
   'attempt-storm': 'retries without a pause',
+  'excess-attempt': 'exceeds its limit on attempts',
   'attempts-in-step': 'comes back with all others',
   'long-retry-delay': 'still has not retried',
   'kept-retry-delay': 'retries as late as before',

@@ -96,6 +96,7 @@ const REASON_TEXTS = {
   'few-reconnects': { why: 'there were too few reconnects to show growth' },
   'no-reconnect': { why: 'no client reconnected' },
   'no-retry': { why: 'no client tried to connect after a fault' },
+  'limit-not-reached': { why: 'no client used up its attempts' },
   'no-long-outage': { why: 'no client tried to connect in an outage of an hour or more' },
   'no-second-outage': { why: 'no client kept retrying in two outages with a stable connection between them' },
   'no-unanswered-attempt': { why: 'no unanswered attempt to connect was seen to end' },

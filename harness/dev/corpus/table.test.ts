@@ -114,8 +114,8 @@ test.each([
 test('each scenario and each rule of the survey is in one column', async () => {
   const { scenarios } = await findSuite('connection');
   const forPages = ['hidden', 'hidden-sending', 'page-freeze', 'offline', 'page-event-steps'];
-  // The files of the survey offer no functions.
-  const forOffers = ['call-steps', 'call-after-outage'];
+  // The files of the survey offer no functions, and declare no limit on attempts.
+  const forOffers = ['call-steps', 'call-after-outage', 'attempt-limit'];
   const checks = [...scenarios, ...CONNECTION_RULE_NAMES].filter(
     (name) => !['day', 'no-crash', ...forPages, ...forOffers].includes(name),
   );

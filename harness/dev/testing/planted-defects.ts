@@ -73,6 +73,12 @@ const WITH_BACKOFF: readonly SourceEdit[] = [
   [RETRY, `retry = setTimeout(open, ${CAPPED_DELAY} * (0.5 + Math.random()));`],
   [ON_CLOSE, `${ON_CLOSE}\n ${RESET_BACKOFF}`],
 ];
+const withAttemptLimit = (limit: number): SourceEdit[] => [
+  ['export const settings', `export const attemptLimit = ${limit};\nexport const settings`],
+  ['let retry;', 'let retry;\n let attempts = 0;'],
+  [RETRY, `if (attempts++ < attemptLimit) ${RETRY}`],
+  [ON_CLOSE, `${ON_CLOSE}\n ${RESET_BACKOFF}`],
+];
 const HANDSHAKE_DEADLINE = `const limit = setTimeout(() => socket.destroy(), 10_000);
   for (const event of ['data', 'close']) socket.once(event, () => clearTimeout(limit));`;
 
@@ -327,6 +333,25 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     edits: [[RESET_BACKOFF, '']],
     diagnosis: 'backoff-not-reset',
     line: 'retry = setTimeout(',
+  },
+  {
+    name: 'ignores-limit',
+    rule: 'attempt-limit',
+    scenario: 'long-outage',
+    sharedEdits: [...withAttemptLimit(3), SLOW_HEARTBEAT, SLOW_RETRY],
+    edits: [[ON_CLOSE, `socket.on('close', () => (attempts = 0));\n ${ON_CLOSE}`]],
+    diagnosis: 'attempt-limit-ignored',
+    line: 'retry = setTimeout(',
+  },
+  {
+    name: 'takes-limit-of-0-for-none',
+    rule: 'attempt-limit',
+    scenario: withFault(RESET, '3s'),
+    sharedEdits: withAttemptLimit(0),
+    edits: [['< attemptLimit', '< (attemptLimit || Infinity)']],
+    diagnosis: 'attempt-limit-ignored',
+    line: 'retry = setTimeout(',
+    isLive: true,
   },
   {
     name: 'no-connect-deadline',

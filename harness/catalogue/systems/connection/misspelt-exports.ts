@@ -20,6 +20,7 @@ const EXPORTS: ValueTests = {
   watchers: (value) => [value].flat().some((role) => role === 'client' || role === 'server'),
   clients: Number.isInteger,
   recoveryLimit: isTime,
+  attemptLimit: Number.isInteger,
   connectOnDemand: isFunction,
 };
 /** The exports that mean something only to a built-in peer. */

@@ -28,7 +28,7 @@ export function buildConnectionPattern(
     ConnectionSystemConfiguration,
     'label' | 'name' | 'file' | 'params' | 'writtenParams' | 'mode'
   >,
-  { watchers, clients, roles, recoveryLimit, offering, setup }: ConnectionDescription,
+  { watchers, clients, roles, recoveryLimit, attemptLimit, offering, setup }: ConnectionDescription,
   values: SettingValues,
 ): ConnectionSystemConfiguration {
   return {
@@ -39,6 +39,7 @@ export function buildConnectionPattern(
     watchers,
     clients,
     ...(recoveryLimit !== undefined && { recoveryLimit }),
+    ...(attemptLimit !== undefined && { attemptLimit }),
     commands: CONNECTION_ROLES.filter((role) => roles[role].kind === 'command'),
     ...(CONNECTION_ROLES.some((role) => roles[role].exitsWhenDown) && { exitsWhenDown: true }),
     ...(offering && { offering }),

@@ -16,7 +16,7 @@ export const NO_FURTHER_ATTEMPT = {
 const ATTEMPTS_RUN_OUT = {
   rule: 'attempts-run-out',
   cause: 'The client gives up after several failed attempts.',
-  fix: 'Keep trying, and cap the delay instead of the attempts. A limit must start again with each connection. If it is intended, accept this failure.',
+  fix: 'Keep trying, and cap the delay instead of the attempts. A limit must start again with each connection. If it is intended, export their number as `attemptLimit`.',
 } as const;
 
 /**

@@ -7,8 +7,9 @@ import type { ResultWarning } from '../../../base/result.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { getPromise, getRecoveryLimit, requireConnectionSystem } from '../../../base/subject.ts';
-import type { TimeSpan } from '../../../trace/timeline.ts';
+import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, PlannedClose, RecordedTrial } from '../../../trace/trace.ts';
+import { listDeclaredGiveUps } from './give-ups.ts';
 import { findHiddenSpans, listHiddenCloses } from './hidden-closes.ts';
 import { formatLength, formatTrialTime, nameNode } from './trial-wording.ts';
 
@@ -61,7 +62,7 @@ export function isLossExcused(trial: RecordedTrial, link: Link, lostAt: Ms): boo
 
 /**
  * Each span lasts from an excused loss until the next connection, but at most for the recovery limit. For a
- * hidden page, that limit counts from when it is shown.
+ * hidden page, that limit counts from when it is shown. A client that gave up as it declares has no limit.
  * @param maxLength a shorter limit of the check
  */
 export function listExcusedAbsences(
@@ -69,15 +70,18 @@ export function listExcusedAbsences(
   { link, opinions }: Observation,
   maxLength = Infinity,
 ): TimeSpan[] {
-  if (getPlannedDrops(trial).size === 0 && !trial.plan.scenario.addedForRecovery) return [];
+  const client = link.to === 'server' ? link.from : link.to;
+  const giveUps = listDeclaredGiveUps(trial, client);
+  if (getPlannedDrops(trial).size === 0 && !trial.plan.scenario.addedForRecovery) return giveUps;
   const limit = Math.min(maxLength, getRecoveryLimit(requireConnectionSystem(trial.plan.pattern)));
-  const hidden = findHiddenSpans(trial, link.to === 'server' ? link.from : link.to);
+  const hidden = findHiddenSpans(trial, client);
   const [changes = []] = opinions;
-  return changes.flatMap(({ state, at }, i) => {
+  const afterLosses = changes.flatMap(({ state, at }, i) => {
     if (state === 'trust' || !isLossExcused(trial, link, at)) return [];
     const dueFrom = hidden.find(({ from, until }) => from <= at && at < until)?.until ?? at;
     return { from: at, until: Math.min(changes[i + 1]?.at ?? Infinity, dueFrom + limit) };
   });
+  return giveUps.length === 0 ? afterLosses : mergeSpans([...afterLosses, ...giveUps]);
 }
 
 /** Warns if a trial without faults at its end was too short to judge whether a client comes back. */

@@ -14,6 +14,7 @@ import { ConnectionHistory } from './connection-rules/history.ts';
 import { touchesClient } from './connection-rules/losses.ts';
 import { MIN_REPEATED_LOSSES } from './connection-rules/replacements.ts';
 import { isPlannedDisconnect } from './excused-losses.ts';
+import { listDeclaredGiveUps } from './give-ups.ts';
 import { listDisconnections } from './reconnects.ts';
 import { formatLength, nameNode } from './trial-wording.ts';
 
@@ -51,6 +52,7 @@ function judgeAbsence(history: ConnectionHistory, client: NodeId, absence: TimeS
   const { trial, faults, promise } = history;
   const excuses = [
     ...faults.flatMap((fault) => findObstruction(history, client, fault) ?? []),
+    ...listDeclaredGiveUps(trial, client),
     ...history.list('omitted').map(({ at, until }) => ({ from: at, until })),
   ];
   for (const { from, until } of subtractSpans([absence], mergeSpans(excuses))) {

@@ -1,4 +1,6 @@
 /** The rules for connection systems and clusters. */
+
+import { ATTEMPT_LIMIT_RULE } from './connection-rules/attempt-limit.ts';
 import { NO_STORM_RULE, RETRY_JITTER_RULE } from './connection-rules/attempts.ts';
 import { BACKOFF_CAPPED_RULE, BACKOFF_RESETS_RULE } from './connection-rules/backoff.ts';
 import { CONNECT_DEADLINE_RULE } from './connection-rules/connect-deadline.ts';
@@ -32,6 +34,7 @@ export const PROGRAM_RULES = {
   'one-connection': ONE_CONNECTION_RULE,
   'no-leak': NO_LEAK_RULE,
   'no-storm': NO_STORM_RULE,
+  'attempt-limit': ATTEMPT_LIMIT_RULE,
   'stays-closed': STAYS_CLOSED_RULE,
   'clean-shutdown': CLEAN_SHUTDOWN_RULE,
   'send-settles': SEND_SETTLES_RULE,

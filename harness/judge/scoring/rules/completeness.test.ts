@@ -57,8 +57,8 @@ describe.each(CONNECTION_RULE_NAMES)('%s', (name) => {
   });
 });
 
-// A crash counts as a failure of its scenario.
-test.each(CONNECTION_RULE_NAMES.filter((name) => name !== 'no-crash'))(
+// A crash counts as a failure of its scenario, and no file of the survey declares a limit on attempts.
+test.each(CONNECTION_RULE_NAMES.filter((name) => name !== 'no-crash' && name !== 'attempt-limit'))(
   '%s has a column in the survey of libraries',
   (name) => {
     expect(

@@ -10,6 +10,7 @@ import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
+import { listDeclaredGiveUps } from '../../../judge/scoring/programs/give-ups.ts';
 import { formatLength } from '../../../judge/scoring/programs/trial-wording.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { FailingVariantSearch } from '../../cluster/trials.ts';
@@ -24,7 +25,7 @@ import {
 import { CallAim, isCallTarget, type Offer } from '../../scenario/chaos/call-aims.ts';
 import { createViolationFinder, type KnownRuleTest } from '../violations.ts';
 import { AFTERMATH_MS, type ExchangeSteps, findSteps, listExchange, NO_STEPS } from './exchange.ts';
-import { GiveUps } from './give-ups.ts';
+import { RetryCalls } from './retry-calls.ts';
 import { StepFindings } from './step-findings.ts';
 import { generateTimerRaces } from './timer-races.ts';
 
@@ -60,7 +61,7 @@ export async function createStepSearch(
   return async (trial, simulator) => {
     const { plan } = trial;
     const findings = new StepFindings(plan);
-    const giveUps = new GiveUps();
+    const retryCalls = new RetryCalls();
     let hasLastStepFailed = false;
     const judge = async (
       triedPlan: TrialPlan,
@@ -93,7 +94,7 @@ export async function createStepSearch(
     /** If the client has given up in a trial, calls each function that must connect. Returns what ends the search. */
     const tryRetries = async (triedPlan: TrialPlan, tried: RecordedTrial): Promise<TrialPlan | undefined> => {
       if (target === 'close') return undefined;
-      for (const faults of giveUps.listRetries(triedPlan, tried)) {
+      for (const faults of retryCalls.listAfter(triedPlan, tried)) {
         const retried = await tryVariant(planner.planWith(plan.trialIndex, faults));
         if (retried.kind === 'ends-search') return retried.variant;
       }
@@ -192,7 +193,8 @@ export async function createStepSearch(
     const steps = readSteps(aim, log);
     const faults = listAimedFaults(aim, steps);
     const gap = describeUnreachedSteps(target, aim, log, plan);
-    if (gap && findViolations(trial).length === 0) findings.addWarning({ id: 'unreached-steps', ...gap });
+    const isExplained = findViolations(trial).length > 0 || listDeclaredGiveUps(trial, aim.client).length > 0;
+    if (gap && !isExplained) findings.addWarning({ id: 'unreached-steps', ...gap });
     for (const fault of faults) {
       const tried = await tryFaults([...aim.prelude, fault]);
       if (tried.kind === 'ends-search') return findings.conclude(tried.variant);

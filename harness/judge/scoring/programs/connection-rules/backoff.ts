@@ -4,6 +4,7 @@ import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { getRecoveryLimit, requireConnectionSystem } from '../../../../base/subject.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';
+import { listDeclaredGiveUps } from '../give-ups.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
 import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
@@ -14,7 +15,7 @@ const MIN_LONG_OUTAGE_MS: Ms = 3_600_000;
 /** A client may reset its backoff only once a connection has lasted for a while. */
 const MIN_STABLE_MS: Ms = 300_000;
 /** Sockets that follow each other faster belong to one attempt. */
-const MIN_DELAY_MS: Ms = 10;
+export const MIN_RETRY_DELAY_MS: Ms = 10;
 /** Covers the round trip of a refusal, so that a cap may equal the recovery limit. */
 const MAX_REFUSAL_TIME_MS: Ms = 1000;
 
@@ -42,7 +43,12 @@ function judgeCap(history: ConnectionHistory, client: NodeId, outage: TimeSpan):
   const limit = getRecoveryLimit(requireConnectionSystem(history.trial.plan.pattern));
   const allowed = limit + MAX_REFUSAL_TIME_MS;
   const unfinished = { from: last.until, until: Math.min(outage.until, history.end) };
-  const tooLong = [...delays, unfinished].filter((delay) => getLength(delay) > allowed);
+  const hasGivenUp = listDeclaredGiveUps(history.trial, client).some(
+    ({ until }) => until >= unfinished.until,
+  );
+  const tooLong = (hasGivenUp ? delays : [...delays, unfinished]).filter(
+    (delay) => getLength(delay) > allowed,
+  );
   if (tooLong.length === 0) return RULE_HELD;
   const delay = tooLong.find((span) => !hasOmissions(history, span));
   if (!delay) return notJudged('events-omitted');
@@ -98,7 +104,7 @@ function listDelays(history: ConnectionHistory, client: NodeId, { from, until }:
   const loss = history.list('down', client).find(({ at }) => at >= from);
   return attempts
     .map(({ at }, i) => ({ from: (attempts[i - 1] ?? loss)?.at ?? at, until: at }))
-    .filter((delay) => getLength(delay) >= MIN_DELAY_MS);
+    .filter((delay) => getLength(delay) >= MIN_RETRY_DELAY_MS);
 }
 
 function hasOmissions(history: ConnectionHistory, span: TimeSpan): boolean {

@@ -12,14 +12,14 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 import { buildCallFault } from '../../scenario/chaos/aims.ts';
 
 /** Remembers the ways of giving up that one search has seen, because many of its steps lead to the same. */
-export class GiveUps {
+export class RetryCalls {
   readonly #seen = new Set<string>();
 
   /**
    * Returns the faults of one trial for each offered function that must connect: those of `plan`, and then the
    * call. Returns none unless the client has given up in `trial`, and in a new way.
    */
-  listRetries(plan: TrialPlan, trial: RecordedTrial): ChaosFault[][] {
+  listAfter(plan: TrialPlan, trial: RecordedTrial): ChaosFault[][] {
     const { offering, actions, stops } = requireConnectionSystem(plan.pattern);
     if (offering === undefined || trial.end.early || wasClosedByCall(trial)) return [];
     // The recovery of such a trial already shows whether its function works.
