@@ -10,7 +10,7 @@ import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
 import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
 import { haveRowsOwnHeartbeats } from '../harness/judge/scoring/row-pattern.ts';
-import { passesChecks } from '../harness/judge/scoring/summary.ts';
+import { type ConfigurationSummary, passesChecks } from '../harness/judge/scoring/summary.ts';
 import { describeAdvantage } from './findings/advantage.ts';
 import { findConfigurationName } from './findings/ruled-out.ts';
 import type { FindingGroup } from './findings/statement.ts';
@@ -48,12 +48,42 @@ export function formatWinnerHeadline(
       ? `Only ${who} detected ${nameTimedFailure(group).many}${where}. It had ${none}${conditions}.`
       : `${who}${where} had ${none}${conditions}.`;
   const winners = `${where}: ${formatWinnerNames(names)}${conditions}.`;
-  if (finding.undecided) {
-    const faster = finding.undecided.map((label) => findConfigurationName(group, label));
-    const verb = faster.length > 1 ? 'are' : 'is';
-    return `Fastest proven${winners} ${formatAbbreviatedList(faster)} ${verb} faster, but undecided.`;
-  }
+  if (finding.undecided) return `Fastest proven${winners} ${describeUndecided(finding.undecided, group)}`;
   return [`Best${winners}`, describeAdvantage(finding.candidates, group) ?? []].flat().join(' ');
+}
+
+/** Formats the headline for a screen, which has named the conditions. It names the budget in their place. */
+export function formatBriefWinnerHeadline(
+  finding: WinnerFinding,
+  group: FindingGroup,
+  names: readonly string[],
+): string | undefined {
+  const winner = group.configurations.find(({ label }) => label === finding.candidate);
+  if (!winner) return undefined;
+  const where = finding.group === undefined ? '' : ` in ${finding.group}`;
+  // The sentence that follows says how an unproven winner stands to the budget.
+  const limit = `${meetsBudget(winner) || reliesOnThresholds(winner) ? 'within' : 'for a budget of'} ${nameBudget(winner, group)}`;
+  return `${finding.undecided ? 'Fastest proven' : 'Best'}${where} ${limit}: ${formatWinnerNames(names)}.`;
+}
+
+/** Continues a brief headline with the faster configurations that are undecided, or else with the winner's gain. */
+export function describeRivals(
+  { candidates, undecided }: WinnerFinding,
+  group: FindingGroup,
+): string | undefined {
+  return undecided ? describeUndecided(undecided, group) : describeAdvantage(candidates, group, 'brief');
+}
+
+/** Names the limit by which a configuration was judged: the budget, or the thresholds that replace it. */
+export function nameBudget(configuration: ConfigurationSummary, group: FindingGroup): string {
+  return reliesOnThresholds(configuration)
+    ? FALSE_POSITIVE_THRESHOLDS_PHRASE
+    : formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit);
+}
+
+function describeUndecided(labels: readonly string[], group: FindingGroup): string {
+  const faster = labels.map((label) => findConfigurationName(group, label));
+  return `${formatAbbreviatedList(faster)} ${faster.length > 1 ? 'are' : 'is'} faster, but undecided.`;
 }
 
 export function formatWinnerNames(names: readonly string[]): string {

@@ -8,7 +8,6 @@ import { type ParamSchema, toScenarioParamSyntax } from '../harness/base/util/pa
 import { pluralize } from '../harness/base/util/text.ts';
 import { DAY } from '../harness/base/util/units.ts';
 import { faults } from '../harness/catalogue/faults/index.ts';
-import type { ReportLength } from './model.ts';
 import { formatAbbreviatedList } from './text.ts';
 
 const BUILT_IN_FAULTS: Readonly<
@@ -21,13 +20,13 @@ export function formatFaultName({ fault }: Pick<FaultSpec, 'fault'>): string {
 }
 
 /** Describes a fault, as in `loss (rate 2%)` or `pause of n1 for 1.5s every 4m`. */
-export function describeScenarioFault(spec: FaultSpec, length: ReportLength = 'full'): string {
+export function describeScenarioFault(spec: FaultSpec): string {
   const params = listParams(applyMaxDelay(spec));
   return [
     formatFaultName(spec),
     ...(params.length > 0 ? [`(${params.join(', ')})`] : []),
     ...describeTarget('of', spec.node),
-    ...describeLinks(spec, length),
+    ...describeLinks(spec),
     ...describeTime('for', spec.for),
     ...describeTime('every', spec.every),
     ...(spec.times === undefined ? [] : [`(up to ${pluralize(spec.times, 'time')})`]),
@@ -54,9 +53,9 @@ function listParams(spec: FaultSpec): string[] {
   return Object.entries(written).map(([name, value]) => `${name} ${value}`);
 }
 
-function describeLinks({ fault, from, to, ways }: FaultSpec, length: ReportLength): string[] {
+function describeLinks({ fault, from, to, ways }: FaultSpec): string[] {
   if (from === undefined || to === undefined) return [];
-  if (from === 'all' && to === 'all') return length === 'full' ? ['on all links'] : [];
+  if (from === 'all' && to === 'all') return ['on all links'];
   const directed = [...describeTarget('from', from), ...describeTarget('to', to)];
   // The default direction of a custom fault is not stored.
   if (ways === undefined && !Object.hasOwn(BUILT_IN_FAULTS, fault)) return directed;

@@ -69,6 +69,11 @@ function describeLinks(rows: readonly RowInScenario[], isBesidePatterns: boolean
   return `${subject} carries a ${rhythm}${topology}.`;
 }
 
+/** Returns phrases such as `10 nodes` and `swim or ring with an interval of 100 ms`. */
+export function summarizeProtocols(scenarios: readonly ScenarioResult[]): string[] {
+  return [formatClusterSizes(scenarios), formatPatterns(listRows({ scenarios }))];
+}
+
 function describePatterns(rows: readonly RowInScenario[]): string {
   return `${formatClusterSizes(rows.map(({ scenario }) => scenario))} run ${formatPatterns(rows)}.`;
 }

@@ -39,6 +39,10 @@ export interface ReportEnding {
 export type ReportLength = 'full' | 'brief';
 
 export interface ReportScreen {
+  /** What ran, and the tables. An empty line follows them. */
+  readonly head?: readonly ReportBlock[];
+  /** Replaces the report's title, which must make sense without the head. */
+  readonly title?: string;
   /** The most important block is last, because the first may scroll away. */
   readonly aboveTitle: readonly ReportBlock[];
   readonly belowTitle: readonly ReportBlock[];

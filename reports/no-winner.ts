@@ -69,24 +69,21 @@ function explainNoWinner(group: FindingGroup): string {
  * @param name the display name of that configuration
  */
 export function formatNoWinnerEvidence(finding: NoWinnerFinding, name: string, noun: FailureNoun): string {
-  const {
-    candidates,
-    settings: configurationCount,
-    falsePositives,
-    suspectedWhileCut = 0,
-    unnoticed,
-  } = finding;
+  const { candidates, settings: configurationCount, falsePositives, unnoticed } = finding;
   const subject = candidates.length === 1 ? 'It' : name;
   const isMissedInHeadline = configurationCount === 1 || falsePositives === 0;
   const missed =
     unnoticed > 0 && !isMissedInHeadline ? `${subject} ${describeMissedCrashes(finding, noun)}. ` : '';
   const detection = describeDetectionTime(finding, missed === '' ? subject : 'It', noun);
-  if (suspectedWhileCut === 0) return missed + detection;
-  const partition =
-    suspectedWhileCut < falsePositives
-      ? `${suspectedWhileCut.toLocaleString('en')} of the false positives came from partitions.`
-      : 'Partitions caused every false positive. If suspecting a peer while it is unreachable is correct for you, set truth: { partitioned: suspect } in the scenario.';
-  return `${missed}${detection} ${partition}`;
+  return missed + detection + describePartitionCause(finding);
+}
+
+/** Returns the sentences on false positives that partitions caused, after a space, or an empty string. */
+export function describePartitionCause({ falsePositives, suspectedWhileCut = 0 }: NoWinnerFinding): string {
+  if (suspectedWhileCut === 0) return '';
+  return suspectedWhileCut < falsePositives
+    ? ` ${suspectedWhileCut.toLocaleString('en')} of the false positives came from partitions.`
+    : ' Partitions caused every false positive. If suspecting a peer while it is unreachable is correct for you, set truth: { partitioned: suspect } in the scenario.';
 }
 
 function describeMissedCrashes({ unnoticed, crashes }: NoWinnerFinding, { one, many }: FailureNoun): string {

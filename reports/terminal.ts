@@ -68,9 +68,13 @@ function renderScreen(
       const lines = renderBlock(block, style, width);
       return block.kind === 'details' ? ['', ...lines] : lines;
     });
-  const titleLines = wrapTitle(title, screen.belowTitle[0], Math.min(width, MAX_TEXT_WIDTH));
-  const hasGap = screen.belowTitle.length > 0 || screen.aboveTitle.some(({ kind }) => kind === 'table');
+  const head = render(screen.head ?? []);
+  const titleLines = wrapTitle(screen.title ?? title, screen.belowTitle[0], Math.min(width, MAX_TEXT_WIDTH));
+  const hasGap = screen.aboveTitle.some(({ kind }) => kind === 'table');
   return joinLines([
+    // The first table continues the line that says what ran.
+    ...head.filter((_, i) => i !== head.indexOf('')),
+    '',
     ...render(screen.aboveTitle),
     ...(hasGap ? [''] : []),
     ...titleLines.map((line) => style('heading', style(verdict, line))),

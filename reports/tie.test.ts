@@ -63,3 +63,15 @@ test('a faster configuration near the budget is undecided, and ties with nothing
   const choices = buildTradeoffData(group, [1, 10]).views.map((view) => view.choices.map(({ id }) => id));
   expect(choices).toEqual([['fixed timeout=2s'], ['fixed timeout=1s']]);
 });
+
+test('a tie gives the price of each winner', () => {
+  const run = buildRun([
+    { times: [100, 110, 330], hours: 24 },
+    { times: [50, 60, 440], hours: 24 },
+    { times: [290, 295, 300], hours: 24 },
+  ]);
+  const { text, short, caveats } = describeFindings(run)[0]!;
+  expect(text).toContain(`${TIE}, which tie`);
+  expect(caveats).toMatch(/fixed 1s is .* a max 10% longer\. fixed 2s is .* a max 47% longer\./);
+  expect(short!.lead).toMatch(/price of fixed 1s: .* 10% longer\. The price of fixed 2s: .* 47% longer\./);
+});

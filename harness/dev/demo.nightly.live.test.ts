@@ -15,7 +15,9 @@ test('the demo repeats its settings live, and the first example runs', OPTIONS, 
   const [demo, ...steps] = README_STEPS.inClone.filter((step) => !isCommandStep(step, 'npm test'));
   // What npm prints ends with the command of the script.
   const [, printed] = (await runCommand(demo, clone)).split(/^> .* run --suite production$/m);
-  expect(printed).toContain('Best with a heartbeat every 1 s: akka and phi, which tie (simulated).');
+  expect(printed).toContain(
+    'Best within 1 false positive per link-day: akka and phi, which tie, with a heartbeat every 1 s.',
+  );
   expect(printed.trim().split('\n').length).toBeLessThanOrEqual(30);
   // The README draws its figure from the latest run, which must therefore be the demo.
   const example = steps.find((step) => isCommandStep(step, 'npx flatline run'));

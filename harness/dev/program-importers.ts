@@ -70,6 +70,7 @@ export const PROGRAM_IMPORTERS: readonly string[] = [
   'reports/sections/known-failures.ts',
   'reports/sections/ranked-table.ts',
   'reports/sections/run.ts',
+  'reports/sections/screen/index.ts',
   'reports/trust.ts',
   'reports/verdict-lines.ts',
 ];

@@ -15,9 +15,10 @@ import { priceConfiguration } from '../../harness/judge/scoring/overhead/price.t
 import type { ConfigurationSummary } from '../../harness/judge/scoring/summary.ts';
 import { getRowChecks, type RowInScenario } from '../../harness/judge/scoring/summary.ts';
 import { formatCalculatedFalsePositives } from '../calculation.ts';
+import type { ReportLength } from '../model.ts';
 import { formatFalsePositiveRate, formatRoundedNumber } from '../quantities.ts';
 import { isAcceptable } from '../ranking.ts';
-import { formatAbbreviatedList } from '../text.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import { nameTimedFailure } from '../timed-failure.ts';
 import { findConfigurationName, listReasonPhrases } from './ruled-out.ts';
 import type { FindingGroup, ShortStatement } from './statement.ts';
@@ -29,20 +30,57 @@ type Advantage =
       readonly winner: ConfigurationSummary;
       readonly baseline: ConfigurationSummary;
     }
-  | { readonly kind: 'remark'; readonly sentence: string };
+  | { readonly kind: 'remark'; readonly sentence: string }
+  /** No rival compares, so the sentence only gives the winner's detection time. */
+  | { readonly kind: 'alone'; readonly sentence: string };
 
 /**
- * Returns one sentence on how the winner compares with its rivals, usually how much faster it is and at what
- * cost. Returns undefined if the winner has no detection time.
+ * Says how the winners compare with their rivals: usually how much faster each is, and at what price. Returns
+ * undefined if the winner has no detection time.
+ * @param length `brief` leaves the figures to the table
  */
-export function describeAdvantage(winnerLabels: readonly string[], group: FindingGroup): string | undefined {
+export function describeAdvantage(
+  winnerLabels: readonly string[],
+  group: FindingGroup,
+  length: ReportLength = 'full',
+): string | undefined {
   const advantage = findAdvantage(winnerLabels, group);
-  if (advantage?.kind !== 'gain') return advantage?.sentence;
-  const { winner, baseline } = advantage;
-  const subject = winnerLabels.length > 1 ? winner.name : 'It';
-  const prices = listPrices(winner, baseline, group);
-  const gain = `${subject} detects ${nameTimedFailure(group).many} ${formatSaving(winner, baseline)} sooner than ${nameBaseline(baseline)}`;
-  return prices.length > 0 ? `${gain}, but ${formatList(prices)}.` : `${gain}.`;
+  if (!advantage) return undefined;
+  const winners = findWinners(winnerLabels, group);
+  if (advantage.kind !== 'gain') {
+    const remarks = advantage.kind === 'alone' && length === 'brief' ? [] : [advantage.sentence];
+    return [...remarks, ...describePricesWithinTie(winners, group, length)].join(' ');
+  }
+  const { baseline } = advantage;
+  const sentences = winners.map((winner, i) => {
+    const subject = winners.length > 1 ? winner.name : 'It';
+    const saving = formatSaving(winner, baseline);
+    const rival = i === 0 ? ` than ${nameBaseline(baseline)}` : '';
+    const prices = formatPrices(listPrices(winner, baseline, group), length);
+    return length === 'brief'
+      ? `${subject} is ${saving} faster${rival}${prices && `, at the price of ${prices}`}.`
+      : `${subject} detects ${nameTimedFailure(group).many} ${saving} sooner${rival}${prices && `, but ${prices}`}.`;
+  });
+  return sentences.join(' ');
+}
+
+function findWinners(labels: readonly string[], { configurations }: FindingGroup): ConfigurationSummary[] {
+  return labels
+    .slice(0, MAX_LISTED_NAMES)
+    .flatMap((label) => configurations.find((other) => other.label === label && other.mean) ?? []);
+}
+
+/** Says what each winner of a tie gives up against another. */
+function describePricesWithinTie(
+  winners: readonly ConfigurationSummary[],
+  group: FindingGroup,
+  length: ReportLength,
+): string[] {
+  return winners.flatMap((winner) => {
+    const rival = winners.find((other) => listPrices(winner, other, group).length > 0);
+    if (!rival) return [];
+    return `The price of ${winner.name} against ${rival.name}: ${formatPrices(listPrices(winner, rival, group), length)}.`;
+  });
 }
 
 /**
@@ -61,13 +99,15 @@ export function buildShortWinnerStatement(
   const winners = `${title}: ${names}${isTie ? ' (tied)' : ''}`;
   const withBreach = (sentence: string | undefined): string => [sentence, breach].filter(Boolean).join(' ');
   const advantage = findAdvantage(winnerLabels, group);
-  if (advantage?.kind !== 'gain') return { headline: winners, lead: withBreach(advantage?.sentence) };
+  const tied = findWinners(winnerLabels, group);
+  if (advantage?.kind !== 'gain')
+    return { headline: winners, lead: withBreach(describeAdvantage(winnerLabels, group)) };
   const { winner, baseline } = advantage;
-  const prices = listPrices(winner, baseline, group);
-  const price =
-    prices.length > 0
-      ? `The price${isTie ? ` of ${winner.name}` : ''}: ${formatList(prices)}.`
-      : 'This run shows no price for that.';
+  const prices = tied.flatMap((each) => {
+    const text = formatPrices(listPrices(each, baseline, group), 'full');
+    return text === '' ? [] : `The price${isTie ? ` of ${each.name}` : ''}: ${text}.`;
+  });
+  const price = prices.join(' ') || 'This run shows no price for that.';
   return {
     headline: `${winners}, ${isTie ? 'up to ' : ''}${formatSaving(winner, baseline)} faster than ${nameBaseline(baseline)}`,
     lead: withBreach(price),
@@ -104,7 +144,7 @@ function findAdvantage(winnerLabels: readonly string[], group: FindingGroup): Ad
   const baseline =
     alternatives.find((rival) => nameSubject(rival) === 'fixed') ?? alternatives[0] ?? slower[0];
   if (baseline) return { kind: 'gain', winner, baseline };
-  return { kind: 'remark', sentence: `${winnerLabels.length > 1 ? winner.name : 'It'} ${average}.` };
+  return { kind: 'alone', sentence: `${winnerLabels.length > 1 ? winner.name : 'It'} ${average}.` };
 }
 
 function nameBaseline({ name }: ConfigurationSummary): string {
@@ -119,27 +159,43 @@ function formatSaving(faster: ConfigurationSummary, slower: ConfigurationSummary
   return `${Math.min(99, Math.round(100 * (1 - faster.mean! / slower.mean!)))}%`;
 }
 
+/** What a winner gives up, as a clause with figures and as a noun. */
+type Price = Readonly<Record<ReportLength, string>>;
+
+function formatPrices(prices: readonly Price[], length: ReportLength): string {
+  return prices.length > 0 ? formatList(prices.map((price) => price[length])) : '';
+}
+
 function listPrices(
   winner: ConfigurationSummary,
   baseline: ConfigurationSummary,
   group: FindingGroup,
-): string[] {
+): Price[] {
   const tail = chooseDetectionStatistic(group) === 'p99' ? 'p99' : 'slowest';
   const tailRatio = (winner[tail] ?? 0) / (baseline[tail] || Infinity);
   const trafficRatio =
     (priceConfiguration(winner)?.bytesPerSecond ?? 0) /
     (priceConfiguration(baseline)?.bytesPerSecond || Infinity);
-  const prices: string[] = [];
+  const prices: Price[] = [];
   const pause = winner.toleratedPause;
   const rivalPause = baseline.toleratedPause;
   if (pause?.isSettled && rivalPause?.isSettled && TIE_RATIO * pause.time < rivalPause.time)
-    prices.push(
-      `it tolerates a pause of ${formatMeasuredSeconds(pause.time)} instead of ${formatMeasuredSeconds(rivalPause.time)}`,
-    );
+    prices.push({
+      full: `it tolerates a pause of ${formatMeasuredSeconds(pause.time)} instead of ${formatMeasuredSeconds(rivalPause.time)}`,
+      brief: 'a shorter tolerated pause',
+    });
   if (tailRatio > TIE_RATIO)
-    prices.push(`its slowest detections take ${formatExcess(tailRatio, 'longer', 'long')}`);
-  if (hasHigherRate(winner, baseline)) prices.push(`it ${compareFalsePositives(winner, baseline)}`);
-  if (trafficRatio > TIE_RATIO) prices.push(`it sends ${formatExcess(trafficRatio, 'more', 'much')} traffic`);
+    prices.push({
+      full: `its slowest detections take ${formatExcess(tailRatio, 'longer', 'long')}`,
+      brief: `a ${tail === 'p99' ? 'p99' : 'max'} ${formatExcess(tailRatio, 'longer', 'long')}`,
+    });
+  if (hasHigherRate(winner, baseline))
+    prices.push({ full: `it ${compareFalsePositives(winner, baseline)}`, brief: 'more false positives' });
+  if (trafficRatio > TIE_RATIO)
+    prices.push({
+      full: `it sends ${formatExcess(trafficRatio, 'more', 'much')} traffic`,
+      brief: 'more traffic',
+    });
   return prices;
 }
 
@@ -155,7 +211,7 @@ function describeDefect(
 function compareFalsePositives(worse: ConfigurationSummary, better: ConfigurationSummary): string {
   if (worse.perHour.isCalculated) return `has ${formatCalculatedFalsePositives(worse)} by calculation`;
   if (better.falsePositives === 0)
-    return `had ${pluralize(worse.falsePositives, 'false positive')} instead of none`;
+    return `had ${pluralize(worse.falsePositives.toLocaleString('en'), 'false positive')} instead of none`;
   return `had ${formatExcess(worse.perHour.value! / better.perHour.value!, 'more', 'many')} false positives`;
 }
 

@@ -10,6 +10,8 @@ export interface FindingStatement {
   readonly text: string;
   /** A shorter form of `text`, for a page that states the run's conditions elsewhere. */
   readonly short?: ShortStatement | undefined;
+  /** What a screen says in place of `text`, below its table. Empty if the table says it all. */
+  readonly brief?: string | undefined;
   /** The evidence for the finding, in further sentences. */
   readonly more?: string;
   /** What a brief report says in place of `more`, if its tables show the rest. It may be empty. */

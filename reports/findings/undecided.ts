@@ -44,24 +44,34 @@ export function describeUndecidedRun(
   const text = [`No winner yet${where}: ${state}.`, fastestProven, breach].filter(Boolean).join(' ');
   if (group.cluster === 'real' && observe > 0) return describeUndecidedSystems(finding, group, text);
   if (observe === 0 && planSimulationOfLabels(group, candidates, 0).kind === 'settled') return { text };
-  const tooShort = `The run is too short to tell which configuration detects ${nameTimedFailure(group).many} fastest with at most ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit)}.`;
+  const budget = formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit);
+  const tooShort = `The run is too short to tell which configuration detects ${nameTimedFailure(group).many} fastest with at most ${budget}.`;
+  const brief = [`No winner yet${where} within ${budget}: ${state}.`, fastestProven, breach]
+    .filter(Boolean)
+    .join(' ');
+  const withAdvice = (advice: string): Omit<FindingStatement, 'kind'> => ({
+    text,
+    brief,
+    more: `${tooShort} ${advice}`,
+    caveats: advice,
+  });
   if (next === 'simulate') {
     const plan = planSimulationOfLabels(group, candidates, observe);
     const { text: advice, command } = adviseLongerSimulation(plan, scenarios, candidates, result);
     const lead = [`${state}.`, fastestProven, breach, advice].filter(Boolean).join(' ');
     const short = { headline: `No winner yet${where}: the run is too short`, lead };
-    return { text, short, more: `${tooShort} ${advice}`, ...(command !== undefined && { command }) };
+    return { ...withAdvice(advice), short, ...(command !== undefined && { command }) };
   }
   if (next !== 'merge' && observe === 0) return { text, more: tooShort };
   // The stored length is cut off at the longest suggested run.
   if (next !== 'merge' && observe >= MAX_SUGGESTED_RUN_MS)
-    return { text, more: `${tooShort} Even ${formatDurationCoarse(observe)} may not decide it.` };
+    return withAdvice(`Even ${formatDurationCoarse(observe)} may not decide it.`);
   const what = {
     observe: `${formatDuration(roundUpDuration(observe))} of real time`,
     record: `${formatDurationCoarse(observe)} of heartbeats${formatSingleTraceHint(next, scenarios)}`,
     merge: 'Merging all shards with flatline merge',
   };
-  return { text, more: `${tooShort} ${what[next]} would decide it.` };
+  return withAdvice(`${what[next]} would decide it.`);
 }
 
 function describeState(

@@ -110,7 +110,7 @@ describe('the headline agrees with the exit code', () => {
 
 test('the best configuration follows the verdict', async () => {
   const { stdout } = await renderReportFiles(buildRunReport(runOf([{ checks: [check()] }])), ['terminal']);
-  expect(stdout).toMatch(/^fixed 1s passed all checks\.\nBest: fixed 1s \(/m);
+  expect(stdout).toMatch(/^PASS {2}1 check\nBest within 1 false positive per link-hour: fixed 1s\./m);
 });
 
 test.each([
@@ -158,7 +158,7 @@ describe('two link-minutes', () => {
     const files = await renderReportFiles(report, ['terminal', 'html']);
     const github = await renderReportFiles(report, ['github']);
     expect(new RunResult(run).headline).toBe(headline);
-    expect(files['stdout']!.split('\n').at(-1)).toBe(headline);
+    expect(files['stdout']!.split('\n').at(-1)).toBe('PASS  4 checks');
     expect(files['report.html']).toContain(`<h1>${headline}</h1>`);
     expect(github['summary']!.split('\n')[0]).toBe(`# ${headline}`);
     expect(github['stdout']).toContain(`::notice title=flatline::${headline}`);

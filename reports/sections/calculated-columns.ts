@@ -8,13 +8,13 @@ import { poolFalsePositiveRates } from '../../harness/judge/scoring/aggregation/
 import { formatMaxLoss, toCalculatedEstimate } from '../../harness/judge/scoring/calculation/verdicts.ts';
 import type { ConfigurationSummary } from '../../harness/judge/scoring/summary.ts';
 import { findPassWithLeastReserve } from '../calculation.ts';
-import { type ColumnDefinition, defineNumberColumn } from '../model.ts';
+import { type ColumnDefinition, defineNumberColumn, type ReportLength } from '../model.ts';
 import { formatRoundedNumber } from '../quantities.ts';
 
 /** The smallest expected count of false positives that is printed. Anything less is shown as 0. */
 const MIN_SHOWN_EXPECTED_COUNT = 0.01;
 
-export function defineCalculatedColumns(): ColumnDefinition<ConfigurationSummary>[] {
+export function defineCalculatedColumns(length: ReportLength): ColumnDefinition<ConfigurationSummary>[] {
   return [
     defineNumberColumn(
       'calculated rate',
@@ -24,7 +24,11 @@ export function defineCalculatedColumns(): ColumnDefinition<ConfigurationSummary
       },
       'The calculated false positives, in the unit of the counted ones. This figure does not decide the budget.',
     ),
-    definePassConditionColumn((configuration) => configuration),
+    // A screen states the conditions of its best row in a sentence.
+    {
+      ...definePassConditionColumn<ConfigurationSummary>((configuration) => configuration),
+      minor: length === 'brief',
+    },
   ];
 }
 

@@ -44,7 +44,7 @@ test('names only the faults if the run compares nothing', () => {
 
 test('the conditions come before the first table, or in the page’s notes below it', async () => {
   const report = buildRunReport({ ...RUN, scenarios: [SCENARIO] });
-  const files = await renderReportFiles(report, ['terminal', 'markdown', 'html']);
+  const files = await renderReportFiles(report, ['terminal', 'markdown', 'html'], { verbose: true });
   expect(files['stdout']!.split(/^configuration /m)[0]).toContain('Faults: latency');
   expect(files['summary.md']!.split('| configuration')[0]).toContain('Faults: latency');
   expect(/<div class="notes">.*?<\/details>/s.exec(files['report.html']!)![0]).toContain('Faults: latency');

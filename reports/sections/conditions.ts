@@ -1,110 +1,53 @@
 /** States what a comparison of configurations measured, for a reader who has not seen the scenario. */
 
-import { formatHeartbeatRhythm } from '../../harness/base/model/exchange.ts';
 import type { FaultSpec } from '../../harness/base/model/scenario.ts';
-import { getReportedOrigin } from '../../harness/base/model/scenario-identity.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { unique } from '../../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
-import { listExchanges, listTransports } from '../../harness/judge/scoring/row-pattern.ts';
+import { listTransports } from '../../harness/judge/scoring/row-pattern.ts';
 import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { describeScenarioFault, formatFaultName } from '../fault-text.ts';
-import { describeHeartbeatSetup, formatIntervalsInUse, formatTopology } from '../heartbeat-setup.ts';
-import type { ReportLength } from '../model.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
-import { isDetectorBenchmark } from '../run-kind.ts';
-import { capitalizeFirstLetter, formatAbbreviatedList } from '../text.ts';
+import { formatAbbreviatedList } from '../text.ts';
 import { describeLostHeartbeats } from './lost-heartbeats.ts';
 
 /** With more faults than this, only their kinds are named, so that the sentence fits in a few lines. */
 const MAX_DETAILED_FAULTS = 6;
-
-/** A brief report names only the kinds of its faults if their details take more than about two lines. */
-const MAX_BRIEF_FAULT_CHARS = 190;
 
 /** With more values of one parameter than this, only the first and the last are shown. */
 const MAX_LISTED_VALUES = 6;
 
 /** With more detectors or systems than this, the parameters are left to the tables. */
 const MAX_LISTED_SUBJECTS = 8;
-/** More assumptions of models than this would push the table off a terminal. */
-const MAX_BRIEF_ASSUMPTIONS = 5;
 
 const TRANSPORT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   oneshot: 'a new TCP connection per heartbeat (oneshot)',
   stream: 'one persistent TCP connection per link (stream)',
 };
 
-export function buildConditionBlocks(result: Result, length: ReportLength): ReportBlock[] {
-  const sentences =
-    length === 'brief' && isDetectorBenchmark(result)
-      ? summarizeConditions(result)
-      : describeRunConditions(result);
+export function buildConditionBlocks(result: Result): ReportBlock[] {
+  const sentences = describeRunConditions(result);
   return sentences.length > 0
     ? [{ kind: 'list', items: sentences.map((text) => createTextBlock(text)) }]
     : [];
 }
 
-function describeUnsuited(scenarios: readonly ScenarioResult[]): string[] {
+export function describeUnsuited(scenarios: readonly ScenarioResult[]): string[] {
   const names = unique(scenarios.flatMap(({ unsuited = [] }) => unsuited));
   if (names.length === 0) return [];
   return [`Not run: ${formatList(names)}, whose fixed schedule does not suit a random interval.`];
 }
 
 /** Names the state of each system that the figures of its model assume. */
-function describeAssumptions(scenarios: readonly ScenarioResult[], length: ReportLength = 'full'): string[] {
+function describeAssumptions(scenarios: readonly ScenarioResult[]): string[] {
   const rows = scenarios.flatMap((scenario) => scenario.rows).filter(({ assumes }) => assumes);
   const assumptions = [...Map.groupBy(rows, ({ assumes }) => assumes)].map(([assumed, models]) => {
     const names = unique(models.map((model) => splitLabelIntoNameAndParams(model).name));
     return `${assumed} (${formatAbbreviatedList(names)})`;
   });
-  if (length === 'brief' && assumptions.length > MAX_BRIEF_ASSUMPTIONS)
-    return ['The HTML report names the size and the state that each model assumes.'];
   return assumptions.length > 0 ? [`Assumed: ${assumptions.join('; ')}.`] : [];
-}
-
-/** Says what was tested in about two lines. The parameters follow only if the table hides a value. */
-function summarizeConditions(result: Result): string[] {
-  const groups = groupScenarios(result.scenarios);
-  const scenarios = groups.flatMap((group) => group.scenarios);
-  if (scenarios.length === 0) return [];
-  const unfitted = groups
-    .flatMap((group) => group.configurations)
-    .filter(({ rows }) => !rows[0]!.scenario.fit);
-  const paragraph = [
-    ...describeNodes(scenarios),
-    ...describeFaults(scenarios, 'brief'),
-    ...describeUnsuited(scenarios),
-  ];
-  return [
-    paragraph.join(' '),
-    ...describeAssumptions(scenarios, 'brief'),
-    ...(unfitted.some(hidesValue) ? describeParameters(unfitted) : []),
-  ];
-}
-
-function describeNodes(scenarios: readonly ScenarioResult[]): string[] {
-  const list = (texts: readonly string[]): string => formatList(unique(texts), 'or');
-  const origin = capitalizeFirstLetter(formatList(unique(scenarios.map(getReportedOrigin))));
-  const transports = list(scenarios.filter(({ cluster }) => cluster !== 'recorded').flatMap(listTransports));
-  const label = transports === '' ? origin : `${origin} (${transports})`;
-  if (scenarios.some(({ nodes }) => nodes !== undefined))
-    return [`${label}:`, ...describeHeartbeatSetup({ scenarios })];
-  const topologies = unique(scenarios.map(formatTopology));
-  const topology = topologies.length === 1 ? topologies[0] : `${topologies.length} topologies`;
-  return [
-    `${label}: ${topology}, ${formatHeartbeatRhythm(scenarios.flatMap(listExchanges), formatIntervalsInUse({ scenarios })!)}.`,
-  ];
-}
-
-/** Whether a short name leaves out a value, as `phi threshold=8` does for `phi minStd=10ms threshold=8`. */
-function hidesValue(configuration: ConfigurationSummary): boolean {
-  const { params } = splitLabelIntoNameAndParams(configuration);
-  return params.some(
-    (assignment) => !configuration.name.includes(assignment.slice(assignment.indexOf('=') + 1)),
-  );
 }
 
 /** Names the faults, the transport and the parameters. A single detector or protocol gets only its faults. */
@@ -133,7 +76,7 @@ export function describeRunConditions(result: Pick<Result, 'scenarios'>): string
   ];
 }
 
-function describeFaults(allScenarios: readonly ScenarioResult[], length: ReportLength = 'full'): string[] {
+function describeFaults(allScenarios: readonly ScenarioResult[]): string[] {
   const scenarios = allScenarios.filter(({ cluster }) => cluster !== 'recorded');
   if (scenarios.length === 0) return [];
   const scenarioCount = new Set(scenarios.map(({ name }) => name)).size;
@@ -141,13 +84,9 @@ function describeFaults(allScenarios: readonly ScenarioResult[], length: ReportL
   const isStored = scenarios.every(({ faults }) => faults !== undefined);
   const kinds = unique(scenarios.flatMap(listFaults).map(formatFaultName));
   if (kinds.length === 0) return isStored ? [`${label}: none.`] : [];
-  const details = unique(
-    scenarios.flatMap(({ faults = [] }) => faults.map((fault) => describeScenarioFault(fault, length))),
-  );
+  const details = unique(scenarios.flatMap(({ faults = [] }) => faults.map(describeScenarioFault)));
   const isRecorded = scenarios.some(({ replaysTrace }) => replaysTrace);
-  const isShort =
-    details.length <= MAX_DETAILED_FAULTS &&
-    (length === 'full' || details.join('; ').length <= MAX_BRIEF_FAULT_CHARS);
+  const isShort = details.length <= MAX_DETAILED_FAULTS;
   const isDetailed = isStored && !isRecorded && scenarioCount === 1 && isShort;
   const faults = `${label}: ${isDetailed ? details.join('; ') : formatList(kinds)}.`;
   return [

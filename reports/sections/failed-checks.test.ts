@@ -46,18 +46,17 @@ async function printed(result: Result): Promise<string> {
 
 test('the terminal aligns the evidence below the title', async () => {
   const lines = (await printed(runWith(rate))).split('\n');
-  expect(lines.slice(-9)).toEqual([
-    'Checks: 1 failed, 1 passed',
-    'fixed 300ms passed all checks.',
-    '',
+  const start = lines.findIndex((line) => line.startsWith('FAIL'));
+  expect(lines.slice(start, start + 7)).toEqual([
     'FAIL  crash › patient 3s: false_positive_rate < 5/h  (crash.yaml:8:24)',
     '  measured      829 in 2.2 link-hours',
     '  likely cause  they followed a lost heartbeat. At a 100 ms interval, losing it takes 0.20 s, which',
     '                is too long',
-    '  reproduce     flatline run crash --seed 42',
     '  explain       flatline explain runs/a -d "patient timeout=3s"',
+    '',
+    'FAIL  1 of 2 checks',
   ]);
-  expect(lines.filter((line) => line.startsWith('FAIL'))).toHaveLength(1);
+  expect(lines.filter((line) => line.includes('< 5/h'))).toHaveLength(1);
 });
 
 test.each([

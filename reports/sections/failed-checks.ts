@@ -22,7 +22,7 @@ export function buildFailedCheckBlocks(
   const shownCommands = new Set<string>();
   const blocks = checks.map((check, i): ReportBlock => {
     const { verdict, summary, evidence } = check;
-    const commands = listCommands(result, check).filter(([, command]) => !shownCommands.has(command));
+    const commands = listCheckCommands(result, check).filter(([, command]) => !shownCommands.has(command));
     for (const [, command] of commands) shownCommands.add(command);
     const facts: ReportBlock = {
       kind: 'facts',
@@ -71,7 +71,10 @@ export function buildHintedWarningBlocks(result: Result): ReportBlock[] {
   );
 }
 
-function listCommands(result: Result, { example }: FailedCheck): [label: string, command: string][] {
+export function listCheckCommands(
+  result: Result,
+  { example }: FailedCheck,
+): [label: string, command: string][] {
   const scenario = result.scenarios.find(({ title }) => title === example.scenario);
   if (!scenario) return [];
   const check = scenario.checks.find(

@@ -15,8 +15,19 @@ import type {
 } from '../../harness/judge/scoring/summary.ts';
 import { selectComparedRows } from '../../harness/judge/scoring/summary.ts';
 import { countScenarioLinks } from '../heartbeat-setup.ts';
-import { type ColumnDefinition, defineNumberColumn, markColumnSecondary, type TableCell } from '../model.ts';
-import { formatRateValue, formatRateWithConfidenceInterval, formatRoundedNumber } from '../quantities.ts';
+import {
+  type ColumnDefinition,
+  defineNumberColumn,
+  markColumnSecondary,
+  type ReportLength,
+  type TableCell,
+} from '../model.ts';
+import {
+  formatFalsePositiveRate,
+  formatRateValue,
+  formatRateWithConfidenceInterval,
+  formatRoundedNumber,
+} from '../quantities.ts';
 import { hasRateDisagreement, type LiveRepeatConfiguration, predictLiveFalsePositives } from '../repeated.ts';
 import {
   defineCalculatedColumns,
@@ -29,7 +40,11 @@ type Column = ColumnDefinition<ConfigurationSummary>;
 
 const BUDGET_MARKS = { over: '!', 'not proven': '?' } as const;
 
-export function defineFalsePositiveColumns(group: ScenarioGroup, findings: readonly Finding[]): Column[] {
+export function defineFalsePositiveColumns(
+  group: ScenarioGroup,
+  findings: readonly Finding[],
+  length: ReportLength,
+): Column[] {
   const { rateUnit } = group;
   const [links, ...otherSizes] = new Set(
     group.configurations.flatMap(({ rows }) => rows.map(({ scenario }) => countScenarioLinks(scenario))),
@@ -55,8 +70,11 @@ export function defineFalsePositiveColumns(group: ScenarioGroup, findings: reado
     ),
     // Keep the count in the main table if any rate is calculated, so that the reader can compare the two.
     hasExpected || hasCalculated
-      ? count
-      : markColumnSecondary({ ...count, minor: group.scenarios.some(({ fit }) => fit) }),
+      ? { ...count, minor: length === 'brief' }
+      : markColumnSecondary({
+          ...count,
+          minor: length === 'brief' || group.scenarios.some(({ fit }) => fit),
+        }),
     ...[
       defineNumberColumn(
         `in this cluster${size}`,
@@ -65,7 +83,7 @@ export function defineFalsePositiveColumns(group: ScenarioGroup, findings: reado
       ),
       ...defineLiveColumns(group, findings),
     ].map(markColumnSecondary),
-    ...defineCalculatedColumns(),
+    ...defineCalculatedColumns(length),
   ];
 }
 
@@ -100,6 +118,15 @@ export function buildBudgetFootnotes(shown: readonly ConfigurationSummary[], gro
     ...(problems.has('not proven') ? [`${BUDGET_MARKS['not proven']} The ${budget} is not proven.`] : []),
     ...describeClusterSize(group),
   ];
+}
+
+/** Says why rows without a false positive have different bounds: protocols, for example, watch more or fewer links. */
+export function explainUnequalBounds(shown: readonly ConfigurationSummary[]): string[] {
+  const quiet = shown.filter(({ perHour }) => perHour.value === 0 && !perHour.isCalculated);
+  const bounds = new Set(quiet.map(({ perHour, rateUnit }) => formatFalsePositiveRate(perHour, rateUnit)));
+  const times = new Set(quiet.map(({ observedTime }) => observedTime));
+  if (bounds.size < 2 || times.size < 2) return [];
+  return ['Without a false positive, a row that watched fewer links or for less time has a higher bound.'];
 }
 
 function describeClusterSize({ rateUnit, scenarios }: ScenarioGroup): string[] {

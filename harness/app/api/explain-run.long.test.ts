@@ -38,7 +38,10 @@ test('a false positive behind a partition is explained by it', async () => {
  */
 async function followHint(...args: string[]) {
   const cwd = createProject();
-  const { stdout: summary, exitCode } = await flatline(['run', ...args, '--simulate', ...FLAGS], { cwd });
+  const { stdout: summary, exitCode } = await flatline(
+    ['run', ...args, '--simulate', '--verbose', ...FLAGS],
+    { cwd },
+  );
   expect(exitCode).toBe(1);
   const [, command] = /^ {2}explain {2,}.*? explain (.*)$/m.exec(summary)!;
   const words = command!.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ''));

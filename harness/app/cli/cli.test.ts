@@ -247,7 +247,7 @@ describe('without heartbeats', () => {
     writeFileSync(join(killed!, 'run.json'), JSON.stringify(later));
     const { stdout, stderr } = await flatline(['report'], { cwd });
     expect(stderr).toMatch(/^the last run, killed, did not finish/m);
-    expect(stdout).toContain('fixed had no false positives');
+    expect(stdout).toMatch(/^fixed .* none in 5 s$/m);
   });
 
   test.each([['{'], ['{}'], ['{"schema":"flatline-result/99"}']])('rejects a result of %s', async (text) => {

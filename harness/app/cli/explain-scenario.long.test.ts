@@ -18,7 +18,7 @@ test('advice on a built-in scenario names the command that copies it, and the co
       '-o',
       'out',
     ];
-    const { stdout } = await flatline(['run', scenario, ...flags, ...SINGLE_JOB_FLAGS], { cwd });
+    const { stdout } = await flatline(['run', scenario, '--verbose', ...flags, ...SINGLE_JOB_FLAGS], { cwd });
     return { stdout, rows: readLatestResult(cwd).scenarios[0]!.rows };
   };
   const original = await simulate('crash');

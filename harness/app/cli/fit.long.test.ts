@@ -19,7 +19,7 @@ const listRows = ({ scenarios }) => scenarios.flatMap(({ rows }) => rows);
 
 test('a preset offers the command that fits, whose settings can be pasted', async () => {
   const cwd = createTestFolder();
-  const preset = await runIn(cwd, SHORT);
+  const preset = await runIn(cwd, [...SHORT, '--verbose']);
   const [, command] = /tune each detector +npx flatline run (.*)/.exec(preset.stdout);
   expect(command).toBe(`${SHORT.join(' ')} --fit`);
 

@@ -53,7 +53,7 @@ test('creates a project that runs, with a workflow that works from end to end', 
   const simulated = await runStep(cwd, 'Run all projects but live');
   expect(simulated.exitCode, simulated.output).toBe(0);
   expect(simulated.output).toContain('\n::notice title=flatline::');
-  expect(simulated.output).toContain('\u001b[32mmy-detector');
+  expect(simulated.output).toContain('\u001b[32mPASS');
   expect(simulated.output).not.toContain('::error');
   expect(simulated.summary).toMatch(/my-detector passed all checks[\s\S]*\| ✅ pass \|/);
   expect(simulated.summary).not.toContain('inconclusive');

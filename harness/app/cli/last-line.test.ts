@@ -24,7 +24,7 @@ test('a model detects crashes although its real timeout is beyond the ceiling', 
   // The store is down 30 minutes after its last heartbeat, which was sent up to 10 s before the crash.
   const model = ['--nodes', '6', '--simulate', '1s', '-d', 'system:tikv:store-down'];
   const { exitCode, text } = await run([...model, '--threshold', 'detection_time p(50) < 31m']);
-  expect(text).toContain('passed all checks');
+  expect(text).toContain('PASS 1 check');
   expect(exitCode).toBe(0);
 });
 
@@ -46,12 +46,14 @@ test('an inconclusive check is named, with its reason and what would decide it',
     ...threshold,
   ]);
   expect(tolerated.exitCode).toBe(0);
-  expect(tolerated.text).toContain('No check failed: 1 inconclusive (detection_time p(99) < 2s), 1 passed.');
+  expect(tolerated.text).toMatch(
+    /INCONCLUSIVE crash › fixed 1s: detection_time .* PASS 2 checks \(1 inconclusive\)/,
+  );
 });
 
 test('a pause of the observer is one incident in the cluster', async () => {
   const faults = ['--fault', 'pause:for=1m,node=observer,every=1h', '--nodes', '10', '--interval', '10s'];
-  const { text } = await run([...faults, '--simulate', '10h', '-d', 'fixed:30s']);
+  const { text } = await run([...faults, '--simulate', '10h', '-d', 'fixed:30s', '--verbose']);
   expect(text).toMatch(/ 100 one in (60 min|1 h) /);
 });
 

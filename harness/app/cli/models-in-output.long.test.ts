@@ -12,7 +12,7 @@ test('a model is named with all of its settings, and explained with those that m
     `--fault partition:for=12s,every=5m -d ${model} ${model},renew-deadline=15s --simulate 2h`,
     cwd,
   );
-  expect(stdout).toContain('Best: system:kubernetes lease-duration=20s renew-deadline=15s');
+  expect(stdout).toMatch(/^Best .*: system:kubernetes lease-duration=20s\srenew-deadline=15s/m);
   await run('--fault partition:for=12s,every=5m -d system:kubernetes --simulate 1h', cwd);
   const explained = await flatline(['explain', '.flatline/latest'], { cwd });
   expect(explained.stdout).toMatch(/Fix: lease-duration=\d+s,renew-deadline=\d+s would have prevented/);
@@ -20,7 +20,7 @@ test('a model is named with all of its settings, and explained with those that m
 
 test('models with trials of their own show the range of their exposure', async () => {
   const { stdout } = await run('--fault loss:10% -d system:etcd system:hadoop --simulate 10m');
-  expect(stdout).toMatch(/Observed: [\d.]+ link-\w+ to [\d.,]+ link-\w+/);
+  expect(stdout).toMatch(/simulated for\s[\d.]+ link-\w+\sto\s[\d.,]+ link-\w+/);
 });
 
 test('the next step of tune names a custom system by its file', async () => {

@@ -20,7 +20,8 @@ export const NAME_FLAG_HELP =
   'name for the run; named runs are never deleted (default: an id based on the start time)';
 export const KEEP_FLAG_HELP =
   'number of runs to keep, or "all"; older unnamed runs are deleted (default: 20 live runs and 20 simulated runs)';
-export const VERBOSE_FLAG_HELP = 'also print the metrics for each scenario';
+export const VERBOSE_FLAG_HELP =
+  'also print the method, the conditions, hints, and the metrics of each scenario';
 export const REPORTER_FLAG_HELP = `comma-separated reporters: ${Object.keys(builtInReporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv and markdown, plus junit and github in CI)`;
 export const [, WORKERS_FLAG_HELP] = runOptionDefinitions.workers.flag;
 export const OPEN_FLAG_HELP = 'open the HTML report in the browser';

@@ -18,7 +18,7 @@ function createProject(scenario) {
   const cwd = createTestFolder();
   writeTestFiles(cwd, { 'test.yaml': JSON.stringify({ heartbeat: { interval: '1s' }, ...scenario }) });
   const run = async (timeout) => {
-    const args = `run test.yaml --simulate -d fixed:timeout=${timeout} --name t${timeout} --reporter terminal,json,csv`;
+    const args = `run test.yaml --simulate -d fixed:timeout=${timeout} --name t${timeout} --reporter terminal,json,csv --verbose`;
     const { stdout } = await flatline([...args.split(' '), ...SINGLE_JOB_FLAGS], { cwd });
     return stdout.replace(/\s+/g, ' ');
   };

@@ -160,7 +160,7 @@ test.each([
 test('a sweep leads with the faster heartbeat, and a file with its own, beside what the faster one gives', async () => {
   const cwd = createTestFolder();
   const sweep = async (scenario) => {
-    const command = `run ${scenario} --interval 10s|30s --simulate --reporter terminal -d fixed:3interval`;
+    const command = `run ${scenario} --interval 10s|30s --simulate --verbose --reporter terminal -d fixed:3interval`;
     return (await flatline(command.split(' '), { cwd })).stdout.replace(/\s+/g, ' ');
   };
   expect(await sweep('--nodes 1 --trials 1')).toContain('Best with a heartbeat every 10 s');

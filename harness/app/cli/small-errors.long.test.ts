@@ -84,13 +84,11 @@ test('validate shows the error of a shared file once, and ten of many files', as
 test('what 30 projects have in common is said once, with names', async () => {
   const project = { scenarios: ['./a.json'], cluster: 'simulated', detectors: ['fixed:timeout=1s'] };
   const files = projects(30, { ...project, thresholds: { query_accuracy: '> 99.99%' } });
-  const { stdout, stderr } = await runIn({ ...files, 'a.json': SMALL_TEST_SCENARIO }, [
-    'run',
-    '--reporter',
-    'terminal',
-  ]);
+  const folder = { ...files, 'a.json': SMALL_TEST_SCENARIO };
+  const { stderr } = await runIn(folder, ['run', '--list']);
+  const { stdout } = await runIn(folder, ['run', '--reporter', 'terminal', '--verbose']);
   expect(stderr.match(/^warning: /gm)).toHaveLength(1);
-  expect(stderr).toMatch(/at: .* and 27 more\n/);
+  expect(stderr).toMatch(/at: .* and 27 more$/m);
   const said = stdout.replace(/\s+/g, ' ');
   expect(said.match(/had no false positives/g)).toHaveLength(1);
   expect(said).toContain('p1, p2 and 27 more');

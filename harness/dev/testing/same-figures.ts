@@ -146,21 +146,24 @@ export async function expectSameFigures(selection: string, detectors?: string[])
   expect(table.length).toBeGreaterThan(0);
   const listCsvRows = (name: string): CsvRow[] =>
     csv.filter(({ candidate }) => candidate === labels.get(name));
-  for (const { name, mean, falsePositives } of table) {
+  // Only the verbose output always has the counts, and the evidence for the headline.
+  const verbose = await flatline(['report', 'latest', '--reporter', 'terminal', '--verbose'], { cwd });
+  const fullTable = parsePrintedTable(verbose.stdout);
+  for (const line of [...table, ...fullTable]) {
+    const { name, mean, falsePositives } = line;
     const own = listCsvRows(name);
-    if (falsePositives !== undefined || !result.scenarios[0]!.fit)
+    if (falsePositives !== undefined || (fullTable.includes(line) && !result.scenarios[0]!.fit))
       expect(sumFalsePositives(own), name).toBe(falsePositives);
     const [only, another] = own;
     if (!another && only!.detection_time_p50_ms !== '')
       expect(formatAsPrinted(only!.detection_time_mean_ms), name).toBe(mean);
   }
 
-  // Only the verbose output has the evidence for the headline.
-  const verbose = await flatline(['report', 'latest', '--reporter', 'terminal', '--verbose'], { cwd });
   const headline = verbose.stdout.split('\n\n')[0]!.replaceAll('\n', ' ');
-  const { text } = describeFindings(result)[0]!;
+  const { text, brief } = describeFindings(result)[0]!;
   expect(headline).toContain(text);
-  expect(stdout.replaceAll('\n', ' ')).toContain(text);
+  const hasChecks = result.scenarios.some(({ checks }) => checks.length > 0);
+  expect(stdout.replaceAll('\n', ' ')).toContain(hasChecks ? ' check' : (brief ?? text));
   const first = table
     .filter(({ name }) => headline.toLowerCase().includes(name.toLowerCase()))
     .sort((a, b) => headline.toLowerCase().indexOf(a.name) - headline.toLowerCase().indexOf(b.name))[0];

@@ -47,7 +47,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [400, 500] },
     ],
     [
-      'Fastest proven: fixed 2s and fixed 3s, which tie (live, heartbeat every 100 ms). fixed 1s is faster, but undecided. fixed 2s detected all 30 crashes (p50 0.25 s, max 0.30 s), with no false positives in 100 link-hours. Live, --observe 48s would decide it. A simulation lacks this host’s jitter, but is quick (up to 58 ms on this machine): flatline run crash --simulate 48s -d fixed:timeout=1s fixed:timeout=2s fixed:timeout=3s',
+      'Fastest proven: fixed 2s and fixed 3s, which tie (live, heartbeat every 100 ms). fixed 1s is faster, but undecided. fixed 2s detected all 30 crashes (p50 0.25 s, max 0.30 s), with no false positives in 100 link-hours. The budget is 1 false positive per link-hour. Live, --observe 48s would decide it. A simulation lacks this host’s jitter, but is quick (up to 58 ms on this machine): flatline run crash --simulate 48s -d fixed:timeout=1s fixed:timeout=2s fixed:timeout=3s',
     ],
   ],
   [

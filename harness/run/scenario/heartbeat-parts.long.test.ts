@@ -82,6 +82,7 @@ test('a report names the size and the state that a model assumes', async () => {
     '-d',
     'system:nats',
     'system:memberlist',
+    '--verbose',
   );
   expect(output).toContain(`${systems['nats']!.conditions!.assumed} (system:nats)`);
   expect(output).toMatch(/the cluster has 7 nodes[^;]*\(system:memberlist\)/);

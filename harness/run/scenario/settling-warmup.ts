@@ -11,11 +11,10 @@ import { listWrittenSettings } from '../../judge/candidates/param-values.ts';
 import { ParamRanges } from '../../judge/scoring/margins/ranges.ts';
 import {
   countHeartbeatsForFitToSettle,
+  countHeartbeatsUntilSettled,
   countWarmupHeartbeats,
   hasSettledForFit,
-  MAX_SETTLED_TIMEOUT_DEVIATION,
   MAX_SETTLING_HEARTBEATS,
-  measureSettlingDistance,
 } from '../../judge/scoring/settling.ts';
 import { setWarmup } from './at-interval.ts';
 import { isBuiltInScenarioFile } from './find.ts';
@@ -51,7 +50,7 @@ export async function countMissingWarmupHeartbeats(
       needed.push(await countHeartbeatsForFit(candidate, interval, sufficient));
     // Probing an external program would take too long, unless a fit replays it many times anyway.
     for (const candidate of isWritten ? [] : unfitted.filter(({ file }) => !isExternalProgram(file)))
-      needed.push(await countHeartbeatsUntilSettled(candidate, interval, sufficient));
+      needed.push(await countHeartbeatsToSettle(candidate, interval, sufficient));
     for (const settled of needed) if (settled > sufficient) missing = Math.max(missing, settled - heard);
   }
   const longest = findMax(intervals);
@@ -73,20 +72,13 @@ function hasWrittenWarmup({ given, parsed: { source } }: ScenarioLoadRequest): b
   return !isFromFlags(given) && !isBuiltInScenarioFile(source.file) && 'warmup' in Object(source.value);
 }
 
-async function countHeartbeatsUntilSettled(
+async function countHeartbeatsToSettle(
   candidate: Candidate,
   ofScenario: Ms,
   atLeast: number,
 ): Promise<number> {
   const { params, interval = ofScenario } = candidate;
-  const definition = await loadDetector(candidate);
-  let heard = atLeast;
-  while (
-    heard < MAX_SETTLING_HEARTBEATS &&
-    measureSettlingDistance(definition, params, interval, heard) > MAX_SETTLED_TIMEOUT_DEVIATION
-  )
-    heard = Math.min(Math.max(1, 2 * heard), MAX_SETTLING_HEARTBEATS);
-  return heard;
+  return countHeartbeatsUntilSettled(await loadDetector(candidate), params, interval, atLeast);
 }
 
 /** A search also tries larger margins than those of the grid, which show more of an initial guess. */
@@ -102,7 +94,7 @@ async function countHeartbeatsForFit(candidate: Candidate, interval: Ms, atLeast
   const definition = await loadDetector(candidate);
   rejectInvalidGrid(definition, candidate, interval);
   if (candidate.file === undefined) {
-    const settled = await countHeartbeatsUntilSettled(candidate, interval, atLeast);
+    const settled = await countHeartbeatsToSettle(candidate, interval, atLeast);
     return settled > atLeast && hasSettledVariation(definition, candidate, interval, atLeast)
       ? atLeast
       : settled;

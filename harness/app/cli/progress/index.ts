@@ -71,7 +71,10 @@ export function createProgressDisplay(
       void current.close();
       // Only a terminal gets the first finding early. A log gets it from the final report anyway.
       const answers = terminal.stderr.isTTY ? describeFindings(result).slice(0, 1) : [];
-      const paragraphs = [...answers.map(({ text }) => text), describeLiveRepeats(scenariosOn('live'))];
+      const paragraphs = [
+        ...answers.map(({ text, brief }) => brief || text),
+        describeLiveRepeats(scenariosOn('live')),
+      ];
       for (const text of paragraphs) current.log(['', ...wrapText(text, WIDTH)].join('\n'));
       current.log('');
     },

@@ -67,7 +67,9 @@ export function createSimulationProgress(
     },
     judged: (ended) => {
       dropRemainingTrials(ended);
-      line.logVerdict(ended);
+      // A suite for detectors ends within seconds, with the same verdicts.
+      const isQuick = ended.kind === 'scored' && ended.scenario.isTimedForDetector;
+      if (!isQuick || terminal.verbose) line.logVerdict(ended);
     },
     cutShort: (scenario, early, reproduceCommand) =>
       line.log(formatEarlyStop(scenario, early, reproduceCommand)),
