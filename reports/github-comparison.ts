@@ -2,10 +2,10 @@
 import type { ComparedScenario, CompareResult, MetricComparison } from '../harness/judge/compare/result.ts';
 import type { Reporter } from './define.ts';
 import { type Annotation, renderGitHubOutput } from './github-output.ts';
-import { describeUncomparedPart, type UncomparedPolicy } from './sections/comparison-gaps.ts';
+import { type ComparisonPolicy, describeUncomparedPart } from './sections/comparison-gaps.ts';
 import { formatComparedValue, listComparisonLines } from './sections/comparison-tables.ts';
 
-export function createGitHubComparisonReporter({ isFailure }: UncomparedPolicy): Reporter<CompareResult> {
+export function createGitHubComparisonReporter({ isFailure }: ComparisonPolicy): Reporter<CompareResult> {
   return {
     render(report, options) {
       const { result } = report;

@@ -1,6 +1,7 @@
 import { findMax } from '../harness/base/stats/arrays.ts';
 import { escapeControlCharacters, escapeMarkdown, escapeMarkdownHtml } from '../harness/base/util/escape.ts';
 import { defineReporter } from './define.ts';
+import { renderWebImage } from './figures/formats.ts';
 import {
   type CodeLine,
   compactTable,
@@ -8,33 +9,52 @@ import {
   type LabelledValue,
   type Report,
   type ReportBlock,
+  type ReportContent,
   type TableBlock,
   type TableCell,
   type TableRow,
 } from './model.ts';
+import { drawChartFiles } from './svg.ts';
 
-/** Writes a report as Markdown without charts, for a pull request, a job summary or notes. */
+/** Writes a report as Markdown, for a pull request or notes. The charts of a review are files beside it. */
 export default defineReporter({
-  description: 'summary.md: tables for a pull request or a job summary',
-  render: (report) => ({ [report.files.markdown]: renderMarkdownReport(report) }),
+  description: 'summary.md: one page for a review, with its chart beside it',
+  async render(report) {
+    const review = report.buildReview?.();
+    const images = review ? await drawChartFiles(review.sections, renderWebImage) : {};
+    const text = renderContent(review ?? report, report.files.markdown, { images: Object.keys(images) });
+    return { [report.files.markdown]: text, ...images };
+  },
 });
 
 /**
- * Renders a report as Markdown.
+ * Renders a report as Markdown without charts, for a place that has no files beside it.
  * @param maxBytes the size limit; the last sections are left out if the text would exceed it
  */
-export function renderMarkdownReport(
-  { title, facts, sections, files }: Report,
-  maxBytes = Number.POSITIVE_INFINITY,
+export function renderMarkdownReport(report: Report, maxBytes?: number): string {
+  return renderContent(report.buildReview?.() ?? report, report.files.markdown, { maxBytes });
+}
+
+interface MarkdownOptions {
+  readonly maxBytes?: number | undefined;
+  /** The names of the charts' files that lie beside the text. */
+  readonly images?: readonly string[];
+}
+
+function renderContent(
+  { title, facts, sections }: ReportContent,
+  file: string,
+  { maxBytes = Number.POSITIVE_INFINITY, images = [] }: MarkdownOptions,
 ): string {
   let text = `# ${escapeMarkdown(title)}\n`;
-  const footer = `\n${renderFacts(facts)}`;
-  const truncatedEnd = `\nThe remaining sections exceed the size limit. See ${files.markdown}.\n${footer}`;
+  const footer = facts.length > 0 ? `\n${renderFacts(facts)}` : '';
+  const truncatedEnd = `\nThe remaining sections exceed the size limit. See ${file}.\n${footer}`;
   for (const [i, { heading, blocks, more }] of sections.entries()) {
     const body = blocks
-      .map(renderBlock)
+      .map((block) => (block.kind === 'chart' ? renderImageLink(block, images) : renderBlock(block)))
       .filter((part) => part !== '')
       .join('\n');
+    if (more && body === '') continue;
     const section = more
       ? `\n${renderCollapsible(heading ?? '', body)}`
       : `\n${heading === undefined ? '' : `## ${escapeMarkdown(heading)}\n\n`}${body}`;
@@ -45,6 +65,13 @@ export function renderMarkdownReport(
     text += section;
   }
   return text + footer;
+}
+
+function renderImageLink(
+  { title, file }: Extract<ReportBlock, { kind: 'chart' }>,
+  images: readonly string[],
+): string {
+  return images.includes(`${file}.svg`) ? `![${escapeMarkdown(title)}](${file}.svg)\n` : '';
 }
 
 const VERDICT_ICONS: Readonly<Record<DisplayedVerdict, string>> = {

@@ -20,9 +20,13 @@ export interface Report<R = unknown> {
   readonly result: R;
   /** CPU time and memory of the detectors, if they were measured. */
   readonly measured?: MeasuredOverhead;
-  /** Builds what the terminal needs to end with the title. Only the report of a run has it. */
+  /** Builds what the terminal needs to end with the title. Runs and comparisons have it. */
   buildEnding?(): ReportEnding;
+  /** Arranges the content as one page for a review, with its details in folds. */
+  buildReview?(): ReportContent;
 }
+
+export type ReportContent = Pick<Report, 'title' | 'facts' | 'sections'>;
 
 export interface ReportEnding {
   /** The colour of the title. Absent if the run succeeded, and had no checks. */
@@ -43,6 +47,8 @@ export interface ReportScreen {
   readonly head?: readonly ReportBlock[];
   /** Replaces the report's title, which must make sense without the head. */
   readonly title?: string;
+  /** Says which configuration to use, if the title only counts checks. It is also a block below the title. */
+  readonly answer?: string;
   /** The most important block is last, because the first may scroll away. */
   readonly aboveTitle: readonly ReportBlock[];
   readonly belowTitle: readonly ReportBlock[];

@@ -78,7 +78,7 @@ describe.skipIf(problem)('under act', { timeout: TIMEOUT_MS }, () => {
     await saveBaseline(cwd);
     editFile(cwd, 'my-detector.ts', 'return at + factor', 'return at + 0.01 + factor');
     const { summary } = await pushAndExpect('success', cwd);
-    expect(summary).toContain('baseline → latest: 0 worse');
+    expect(summary).toContain('# PASS  0 worse');
   });
 
   test('a regression fails, although it passes all checks', async () => {
@@ -112,7 +112,7 @@ describe.skipIf(problem)('under act', { timeout: TIMEOUT_MS }, () => {
     await saveBaseline(cwd, '--project heartbeat,own');
     editFile(cwd, 'heartbeat.mjs', 'DELAY_MS = 200', 'DELAY_MS = 210');
     const { summary } = await pushAndExpect('success', cwd);
-    expect(summary).toMatch(/baseline → latest: 0 worse.*The project live was left out/s);
+    expect(summary).toMatch(/# PASS {2}0 worse.*The project live was left out/s);
   });
 
   test('the action fails a regression, and builds flatline only in its first job', async () => {

@@ -45,8 +45,13 @@ export async function renderSvgFigure(spec: object, size: FigureSize): Promise<s
   const outlined = await convertSvgTextToOutlines(
     size === 'web' ? drawn : applyPalette(drawn, PRINT_PALETTE),
   );
-  if (size === 'web') return outlined.replace(/^<svg[^>]*>/, (start) => start + buildDarkModeStyle());
+  if (size === 'web') return addDarkMode(outlined);
   return setSizeInPoints(outlined, computeSizeInPoints(outlined, size));
+}
+
+/** Renders a chart as SVG in the reader's fonts, which saves loading the bundled one. */
+export async function renderWebImage(spec: object): Promise<string> {
+  return addDarkMode(await renderChartToSvg(spec));
 }
 
 /**
@@ -135,9 +140,10 @@ function applyPalette(svg: string, colours: Readonly<Record<ThemeColourName, str
   return svg.replace(/var\(--(\w+), #\w+\)/g, (_, name: ThemeColourName) => colours[name]);
 }
 
-function buildDarkModeStyle(): string {
+function addDarkMode(svg: string): string {
   const variables = Object.entries(DARK_PALETTE).map(([name, value]) => `--${name}:${value}`);
-  return `<style>svg{color-scheme:light dark}@media(prefers-color-scheme:dark){svg{${variables.join(';')}}}</style>`;
+  const style = `<style>svg{color-scheme:light dark}@media(prefers-color-scheme:dark){svg{${variables.join(';')}}}</style>`;
+  return svg.replace(/^<svg[^>]*>/, (start) => start + style);
 }
 
 function round(value: number): number {

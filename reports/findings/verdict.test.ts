@@ -160,7 +160,7 @@ describe('two link-minutes', () => {
     expect(new RunResult(run).headline).toBe(headline);
     expect(files['stdout']!.split('\n').at(-1)).toBe('PASS  4 checks');
     expect(files['report.html']).toContain(`<h1>${headline}</h1>`);
-    expect(github['summary']!.split('\n')[0]).toBe(`# ${headline}`);
+    expect(github['summary']!.split('\n')[0]).toBe('# PASS  4 checks');
     expect(github['stdout']).toContain(`::notice title=flatline::${headline}`);
     for (const text of [files['stdout'], files['report.html'], github['summary']])
       expect(text).not.toMatch(/Best|cannot be compared|configuration is ruled out/);

@@ -1,10 +1,20 @@
-/** Says which parts of the old side a comparison left out, and how to accept that. */
-import { formatTruncatedList } from '../../harness/base/util/text.ts';
-import type { CompareResult, UncomparedPart } from '../../harness/judge/compare/result.ts';
-import { createTextBlock, type ReportBlock, type ReportSection } from '../model.ts';
+/** Says what a comparison left out or could not judge, and how to accept that. */
+import type { PersistentSuspicions } from '../../harness/base/result/row.ts';
+import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
+import { formatTruncatedList, pluralize } from '../../harness/base/util/text.ts';
+import type {
+  ComparedRow,
+  ComparedScenario,
+  CompareResult,
+  UncomparedPart,
+} from '../../harness/judge/compare/result.ts';
+import { createTextBlock, type ReportBlock } from '../model.ts';
+import { formatComparedRowName, listComparisonLines } from './comparison-tables.ts';
 
-/** What `compare` does about the parts that it left out. */
-export interface UncomparedPolicy {
+/** What `compare` does about the parts that it left out, and the metrics that it could not decide. */
+export interface ComparisonPolicy {
+  /** Whether every inconclusive metric counts, and not only one that looks worse. */
+  readonly isStrict?: boolean;
   isFailure(part: UncomparedPart): boolean;
   /** The command that saves the baseline again. Absent if the old side is no baseline. */
   readonly saveCommand?: string;
@@ -12,7 +22,7 @@ export interface UncomparedPolicy {
   readonly isAccepted?: true;
 }
 
-export function buildUncomparedSections(result: CompareResult, policy: UncomparedPolicy): ReportSection[] {
+export function buildUncomparedBlocks(result: CompareResult, policy: ComparisonPolicy): ReportBlock[] {
   const parts = result.uncompared;
   if (parts.length === 0) return [];
   const items = parts.map((part) => ({
@@ -20,8 +30,8 @@ export function buildUncomparedSections(result: CompareResult, policy: Uncompare
     tone: policy.isFailure(part) ? ('fail' as const) : ('warning' as const),
   }));
   const needsAdvice = parts.some((part) => part.kind === 'revision' || policy.isFailure(part));
-  const advice = needsAdvice && !policy.isAccepted ? buildAdvice(parts, policy) : [];
-  return [{ heading: 'Left out of the comparison', blocks: [{ kind: 'list', items }, ...advice] }];
+  const advice = needsAdvice && !policy.isAccepted ? buildAdvice(result, policy) : [];
+  return [{ kind: 'list', items }, ...advice];
 }
 
 export function describeUncomparedPart(part: UncomparedPart, { a, b }: CompareResult): string {
@@ -39,11 +49,81 @@ export function describeUncomparedPart(part: UncomparedPart, { a, b }: CompareRe
   }
 }
 
-function buildAdvice(parts: readonly UncomparedPart[], { saveCommand }: UncomparedPolicy): ReportBlock[] {
+function buildAdvice(
+  { uncompared, scenarios }: CompareResult,
+  { saveCommand }: ComparisonPolicy,
+): ReportBlock[] {
   const remedy: ReportBlock =
     saveCommand === undefined
       ? createTextBlock('Run both sides with the same scenarios and version of flatline.')
       : { kind: 'facts', facts: [['save the baseline again', { text: saveCommand, code: true }]] };
-  if (!parts.some(({ kind }) => kind === 'configurations')) return [remedy];
-  return [createTextBlock('Compare a renamed configuration with --pair "old=new".'), remedy];
+  if (!uncompared.some(({ kind }) => kind === 'configurations')) return [remedy];
+  const hasScaledLabels = scenarios.some(
+    ({ changes, onlyA, onlyB }) => changes?.interval !== undefined && onlyA.length > 0 && onlyB.length > 0,
+  );
+  const cause = hasScaledLabels ? 'The default detectors scale with the heartbeat interval. ' : '';
+  return [createTextBlock(`${cause}Compare a renamed configuration with --pair "old=new".`), remedy];
+}
+
+/** States how long live peers stayed suspected on each side. */
+export function summarizePersistence(row: ComparedRow): string | undefined {
+  if (!row.persistent) return undefined;
+  const { a, b } = row.persistent;
+  return `${formatComparedRowName(row)}: ${describeSuspicions('the new side', b)}; ${describeSuspicions('the old side', a)}.`;
+}
+
+/** Also says how persistent suspicions distort the configuration's other metrics. */
+export function describePersistence(row: ComparedRow): string | undefined {
+  if (!row.persistent) return undefined;
+  const { a, b } = row.persistent;
+  const sentences = [
+    summarizePersistence(row),
+    'A peer that stays suspected causes no further false positives, and its crash is detected in 0 s.',
+    ...(row.comparisons.some(({ unjudged }) => unjudged?.includes('persistent'))
+      ? ['Metrics in which the new side looks better therefore get no verdict.']
+      : []),
+    ...(a.count > 0 && b.count === 0
+      ? ['The old side’s metrics may therefore look better than they are.']
+      : []),
+  ];
+  return sentences.join(' ');
+}
+
+function describeSuspicions(side: string, suspicions: PersistentSuspicions): string {
+  const { count, endless, longest } = suspicions;
+  if (count === 0) return `${side} had no persistent suspicions`;
+  return `${side} kept a live peer suspected for up to ${formatDurationSpaced(longest)} (${pluralize(count, 'persistent suspicion')}, ${endless} never ended)`;
+}
+
+/** Returns a sentence for each reason why two sides of one revision compute a metric differently. */
+export function describeCorrections({ scenarios }: CompareResult): string[] {
+  const corrected = scenarios
+    .filter(({ revisions }) => !revisions)
+    .flatMap((scenario) => listComparisonLines(scenario).map(({ comparison }) => ({ scenario, comparison })))
+    .filter(({ comparison: { corrected } }) => corrected);
+  const groups = Map.groupBy(corrected, ({ comparison }) => {
+    const { why } = comparison.corrected!;
+    return `Computed differently, because ${why}`;
+  });
+  return [...groups].map(([since, lines]) => {
+    const labels = new Set(lines.map(({ comparison }) => comparison.label));
+    const names = [...new Set(lines.map(({ scenario }) => scenario.name))];
+    const where = names.length < scenarios.length ? ` This applies only to ${names.join('; ')}.` : '';
+    return `${since}: ${[...labels].join('; ')}.${where} To compare these metrics, run the same scenario on both sides.`;
+  });
+}
+
+/**
+ * Returns a sentence for each reason why metrics have no verdict. Persistent suspicions are skipped, because
+ * they have their own note.
+ */
+export function describeWithheldVerdicts(scenarios: readonly ComparedScenario[]): string[] {
+  const withheld = scenarios
+    .flatMap(listComparisonLines)
+    .map(({ comparison }) => comparison)
+    .filter(({ metric, unjudged }) => unjudged && !`${metric} ${unjudged}`.includes('persistent'));
+  return [...Map.groupBy(withheld, ({ unjudged }) => unjudged)].map(([why, comparisons]) => {
+    const labels = new Set(comparisons.map(({ label }) => label));
+    return `No verdict on ${[...labels].join('; ')}, because ${why}.`;
+  });
 }

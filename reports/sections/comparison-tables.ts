@@ -30,13 +30,16 @@ export interface ComparisonTableLine {
   readonly comparison: MetricComparison;
 }
 
+/** Stands for the configuration in the lines about the traffic that all configurations share. */
+export const SHARED_TRAFFIC_ROW = 'heartbeats';
+
 const VERDICT_ORDER: readonly ComparisonVerdict[] = ['worse', 'better', 'inconclusive', 'no difference'];
 
 /** Returns all metric comparisons of a scenario as table lines, worst verdict first. */
 export function listComparisonLines({ rows, matched, traffic }: ComparedScenario): ComparisonTableLine[] {
   const lines = [
     ...(traffic ?? []).map((comparison) => ({
-      row: 'heartbeats',
+      row: SHARED_TRAFFIC_ROW,
       comparison: toDisplayedComparison(comparison),
     })),
     ...rows.flatMap((row) =>
@@ -51,8 +54,12 @@ export function listComparisonLines({ rows, matched, traffic }: ComparedScenario
       comparison ? [{ row: `${detector}, as a curve`, comparison }] : [],
     ),
   ];
-  const rank = ({ comparison }: ComparisonTableLine): number => VERDICT_ORDER.indexOf(comparison.verdict);
-  return lines.sort((x, y) => rank(x) - rank(y));
+  return lines.sort(compareByVerdict);
+}
+
+/** Orders lines with the worst verdict first. */
+export function compareByVerdict(x: ComparisonTableLine, y: ComparisonTableLine): number {
+  return VERDICT_ORDER.indexOf(x.comparison.verdict) - VERDICT_ORDER.indexOf(y.comparison.verdict);
 }
 
 /**
@@ -72,8 +79,12 @@ function toDisplayedComparison(comparison: MetricComparison): MetricComparison {
   return { ...comparison, label: 'time falsely suspected', a: complement(a), b: complement(b) };
 }
 
-export function formatComparedRowName({ label, labelB }: ComparedRow): string {
-  return labelB === undefined ? label : `${label} → ${labelB}`;
+/** A new label does not repeat the detector's name, as in `fixed timeout=2s → timeout=3s`. */
+export function formatComparedRowName({ label, labelB, detector }: ComparedRow): string {
+  if (labelB === undefined) return label;
+  const name = `${detector} `;
+  const sharesName = label.startsWith(name) && labelB.startsWith(name);
+  return `${label} → ${sharesName ? labelB.slice(name.length) : labelB}`;
 }
 
 /** Builds a table of changed metrics for each configuration, in the order of `lines`. */
@@ -114,19 +125,31 @@ const DISPLAY_VERDICTS: Readonly<Record<ComparisonVerdict, DisplayedVerdict | un
   'no difference': undefined,
 };
 
+export const VALUE_COLUMNS: readonly ColumnDefinition<ComparisonTableLine>[] = [
+  defineTextColumn('metric', ({ comparison }) => comparison.label),
+  defineNumberColumn(
+    'old',
+    ({ comparison }) => formatComparedValue(comparison, comparison.a),
+    'The value on the old side.',
+  ),
+  defineNumberColumn(
+    'new',
+    ({ comparison }) => formatComparedValue(comparison, comparison.b),
+    'The value on the new side.',
+  ),
+];
+
+export const VERDICT_COLUMN: ColumnDefinition<ComparisonTableLine> = defineTextColumn(
+  'verdict',
+  ({ comparison }) => ({
+    text: formatVerdict(comparison),
+    verdict: DISPLAY_VERDICTS[comparison.verdict],
+  }),
+);
+
 function buildColumns(confidence: number): ColumnDefinition<ComparisonTableLine>[] {
   return [
-    defineTextColumn('metric', ({ comparison }) => comparison.label),
-    defineNumberColumn(
-      'old',
-      ({ comparison }) => formatComparedValue(comparison, comparison.a),
-      'The value on the old side.',
-    ),
-    defineNumberColumn(
-      'new',
-      ({ comparison }) => formatComparedValue(comparison, comparison.b),
-      'The value on the new side.',
-    ),
+    ...VALUE_COLUMNS,
     defineNumberColumn(
       'change',
       ({ comparison }) => formatMetricChange(comparison),
@@ -143,15 +166,12 @@ function buildColumns(confidence: number): ColumnDefinition<ComparisonTableLine>
         chance === null ? '' : chance < 0.001 ? '<0.001' : formatThreeDigits(chance),
       'Probability of a difference this large if the true change is within the margin. Holm-corrected across all comparisons.',
     ),
-    defineTextColumn('verdict', ({ comparison }) => ({
-      text: formatVerdict(comparison),
-      verdict: DISPLAY_VERDICTS[comparison.verdict],
-    })),
+    VERDICT_COLUMN,
     defineTextColumn('based on', ({ comparison }) => comparison.evidence, 'The sample size.'),
   ];
 }
 
-function formatVerdict({ verdict, corrected, unjudged, looksWorse }: MetricComparison): string {
+export function formatVerdict({ verdict, corrected, unjudged, looksWorse }: MetricComparison): string {
   if (looksWorse) return 'looks worse';
   if (corrected) return 'computed differently';
   if (unjudged) return 'no verdict';

@@ -2,15 +2,20 @@ import { expect, test } from 'vitest';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../harness/dev/testing/comparisons.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { MARKUP_INJECTION_STRING } from '../../harness/dev/testing/results.ts';
+import { listLinesBeyondTables } from '../../harness/dev/testing/screen-lines.ts';
 import { compareSides } from '../../harness/judge/compare/compare.ts';
 import type { CompareResult } from '../../harness/judge/compare/result.ts';
 import { compileVegaLite } from '../charts/compile.ts';
-import { buildComparisonReport, formatComparisonHeadline } from './comparison.ts';
+import { buildComparisonReport } from './comparison.ts';
 import { formatChangeConfidenceInterval } from './comparison-tables.ts';
 import { formatRatioAsChange } from './ratio.ts';
 
 async function compareText(given: CompareResult): Promise<string> {
-  return (await renderReportFiles(buildComparisonReport(given), ['terminal']))['stdout']!;
+  return (await renderReportFiles(buildComparisonReport(given), ['terminal'], { verbose: true }))['stdout']!;
+}
+
+async function printScreen(given: CompareResult, policy?): Promise<string> {
+  return (await renderReportFiles(buildComparisonReport(given, policy), ['terminal']))['stdout']!;
 }
 
 /** Returns the chart of the comparison's first scenario. */
@@ -33,9 +38,37 @@ const found = compareSides(
   DEFAULT_TEST_COMPARE_OPTIONS,
 );
 
-test('the headline counts worse, better and undecided comparisons', () => {
-  expect(formatComparisonHeadline(found)).toMatch(
-    /^a → b: 1 worse, \d better, \d inconclusive(, \d unchanged)?; worse: false-positive rate$/,
+test('the screen has what was compared, each metric that moved, and the counts of the result', async () => {
+  const screen = await printScreen(found);
+  const { worse, better, inconclusive, 'no difference': unchanged } = found.verdicts;
+  const counts = `${worse} worse, ${better} better, ${inconclusive} inconclusive`;
+  expect(listLinesBeyondTables(screen)).toEqual([
+    'a → b: test, live',
+    '',
+    `FAIL  ${counts}${unchanged > 0 ? `, ${unchanged} unchanged` : ''}`,
+  ]);
+  expect(screen.match(/ {2}(worse|better|inconclusive)$/gm)).toHaveLength(worse + better + inconclusive);
+  expect(screen.split('\n')[2]).toMatch(/^x y=1 +false-positive rate +240\/h +720\/h +×3 .* worse$/);
+});
+
+test('an inconclusive metric is on the screen, and decides the verdict only if the comparison is strict', async () => {
+  const [a, b] = ['a', 'b'].map((name) => buildComparisonSide({ fixed: {} }, {}, name));
+  const undecided = compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS);
+  const lenient = await printScreen(undecided);
+  expect(lenient).toMatch(/ inconclusive\n\nPASS {2}0 worse, \d inconclusive/);
+  const strict = await printScreen(undecided, { isStrict: true, isFailure: () => false });
+  expect(strict).toMatch(/^INCONCLUSIVE {2}0 worse, .*\nTo decide, run both sides for longer\.$/m);
+});
+
+test('the screen names the configurations that only one side has', async () => {
+  const [a, b] = ['old', 'new'].map((name) =>
+    buildComparisonSide({ fixed: {}, [`${name}-one`]: {} }, {}, name),
+  );
+  const partial = compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS);
+  const lenient = await printScreen(partial);
+  expect(lenient).toMatch(/^Only in new, so not compared: new-one\.\ntest: new lacks old-one\nPASS/m);
+  expect(await printScreen(partial, { isFailure: () => true })).toMatch(
+    /^FAIL {2}1 part not compared, 0 worse/m,
   );
 });
 
@@ -45,10 +78,10 @@ test('sides of unequal revisions show their values, and no verdict', async () =>
     const rows = [{ ...row, metrics: { detection_time_mean: { value } } }];
     return buildComparisonSide({ fixed: {} }, { revision, rows }, `r${revision}`);
   });
-  const text = await compareText(compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS));
-  expect(text).toMatch(/^r0 → r1: not compared/);
+  const text = await printScreen(compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS), { isFailure: () => true });
+  expect(text).toMatch(/^FAIL {2}1 part not compared, 1 computed differently$/m);
   expect(text).toMatch(/300 ms +600 ms .*computed differently/);
-  expect(text).not.toContain('A longer run');
+  expect(text).not.toContain('for longer');
 });
 
 test('explains rows that trade speed for false positives', async () => {
@@ -107,7 +140,7 @@ test('the chart compiles even without bounds, and is left out if all figures are
     DEFAULT_TEST_COMPARE_OPTIONS,
   );
   expect(chartOf(same)).toBe(undefined);
-  expect(await compareText(same)).toMatch(/^a → a: 0 worse, \d+ unchanged\n/);
+  expect(await printScreen(same)).toMatch(/^a → a: test, simulated\n\nPASS {2}0 worse, \d+ unchanged$/);
 });
 
 test.each([

@@ -20,7 +20,7 @@ const SCENARIO: ScenarioResult = { ...OLD_SCENARIO, faults: FAULTS, transport: '
 test('names the faults, the transport and the parameters', () => {
   expect(describeRunConditions({ scenarios: [SCENARIO] })).toEqual([
     'Faults: latency (delay 40ms) from n1 to all (one way); loss (rate 2%) on all links; crash of n2 and n3 for 3s every 20s on average; brownout. Lost heartbeats were dropped.',
-    'Transport: a new TCP connection per heartbeat (oneshot).',
+    'Transport: oneshot, which stands in for UDP.',
     'Parameters: fixed timeout=1s|2s.',
   ]);
 });
@@ -42,11 +42,11 @@ test('names only the faults if the run compares nothing', () => {
   ]);
 });
 
-test('the conditions come before the first table, or in the page’s notes below it', async () => {
+test('the conditions come before the first table, or in the notes below it', async () => {
   const report = buildRunReport({ ...RUN, scenarios: [SCENARIO] });
   const files = await renderReportFiles(report, ['terminal', 'markdown', 'html'], { verbose: true });
   expect(files['stdout']!.split(/^configuration /m)[0]).toContain('Faults: latency');
-  expect(files['summary.md']!.split('| configuration')[0]).toContain('Faults: latency');
+  expect(files['summary.md']!.split('<details>')[0]).toContain('Faults: latency');
   expect(/<div class="notes">.*?<\/details>/s.exec(files['report.html']!)![0]).toContain('Faults: latency');
 });
 

@@ -23,7 +23,7 @@ const MAX_LISTED_VALUES = 6;
 const MAX_LISTED_SUBJECTS = 8;
 
 const TRANSPORT_DESCRIPTIONS: Readonly<Record<string, string>> = {
-  oneshot: 'a new TCP connection per heartbeat (oneshot)',
+  oneshot: 'oneshot, which stands in for UDP',
   stream: 'one persistent TCP connection per link (stream)',
 };
 

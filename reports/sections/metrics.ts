@@ -39,7 +39,10 @@ export function buildMetricTable(
 ): TableBlock {
   const rank = ({ id }: MetricInfo): number =>
     PRIMARY_METRICS.includes(id) ? PRIMARY_METRICS.indexOf(id) : PRIMARY_METRICS.length;
-  const shown = metrics.filter(({ scope }) => scope === 'detector').sort((a, b) => rank(a) - rank(b));
+  // The overhead has the price of the traffic, and the wire bytes of `oneshot` would be a second one.
+  const shown = metrics
+    .filter(({ id, scope }) => scope === 'detector' && id !== 'wire_bytes_sent')
+    .sort((a, b) => rank(a) - rank(b));
   const notes: string[] = [];
   const columns = shown.map((metric): ColumnDefinition<Row> => {
     const { id, label, unit, definition } = metric;

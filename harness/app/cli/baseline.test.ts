@@ -91,7 +91,7 @@ test('names a configuration that the run has lost, and fails it unless --pair le
 
   await flatline([...RUN, '-d', 'fixed', 'phi'], { cwd });
   const plain = await flatline([...gate, '--no-fail-on-uncompared'], { cwd });
-  expect([plain.exitCode, plain.stdout]).toEqual([0, expect.stringMatching(/^.*; missing in latest: chen/)]);
+  expect([plain.exitCode, plain.stdout]).toEqual([0, expect.stringMatching(/latest lacks chen.*\nPASS/)]);
   const failed = await flatline(gate, { cwd });
   expect([failed.exitCode, failed.stdout]).toEqual([1, expect.stringContaining('latest lacks chen')]);
   const paired = [...gate, '--pair', 'fixed=fixed'];
@@ -164,7 +164,7 @@ test('annotates a lost scenario, and fails it until the printed command accepts 
   expect(await compareOnGitHub(cwd)).toMatchObject({
     exitCode: 1,
     stdout: expect.stringContaining('::error title=NOT COMPARED b::'),
-    summary: expect.stringMatching(/^# .*failed[\s\S]*❌ b: [\s\S]*--update-baseline/),
+    summary: expect.stringMatching(/^# FAIL[\s\S]*❌ b: [\s\S]*--update-baseline/),
   });
 
   const saved = await runPrintedCommand(await compareOnGitHub(cwd), cwd);

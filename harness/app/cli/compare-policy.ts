@@ -1,7 +1,7 @@
-/** Decides what `flatline compare` does about the parts of the old side that it did not compare. */
+/** Decides what `flatline compare` does about the parts that it did not compare or could not decide. */
 
 import { relative } from 'node:path';
-import { describeUncomparedPart, type UncomparedPolicy } from '../../../reports/sections/comparison-gaps.ts';
+import { type ComparisonPolicy, describeUncomparedPart } from '../../../reports/sections/comparison-gaps.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { resolveBaselinePath } from '../../judge/compare/baseline.ts';
@@ -10,6 +10,7 @@ import { isLeftOutByChoice } from '../../judge/compare/uncompared.ts';
 import type { Terminal } from './terminal.ts';
 
 interface PolicyFlags {
+  readonly strict?: true;
   readonly failOnUncompared?: boolean;
   readonly pair?: readonly string[];
   readonly failOnMissing?: boolean;
@@ -20,21 +21,22 @@ interface PolicyFlags {
  * @param baselineFile the absolute path of the old side, if it is a baseline
  * @param args the arguments of `flatline`, starting with `compare`
  */
-export function buildUncomparedPolicy(
-  { failOnUncompared = true, failOnMissing = false, pair, updateBaseline }: PolicyFlags,
+export function buildComparisonPolicy(
+  { failOnUncompared = true, failOnMissing = false, pair, updateBaseline, strict }: PolicyFlags,
   baselineFile: string | undefined,
   args: readonly string[],
-): UncomparedPolicy {
-  const isFailure: UncomparedPolicy['isFailure'] = (part) =>
+): ComparisonPolicy {
+  const isFailure: ComparisonPolicy['isFailure'] = (part) =>
     (failOnMissing && part.kind === 'configurations') ||
     (failOnUncompared && !isLeftOutByChoice(part, pair !== undefined));
-  if (baselineFile === undefined) return { isFailure };
+  const isStrict = strict === true;
+  if (baselineFile === undefined) return { isStrict, isFailure };
   // Saving the baseline again accepts what was not compared.
   if (updateBaseline !== undefined && resolveBaselinePath(updateBaseline) === baselineFile)
-    return { isFailure: () => false, isAccepted: true };
+    return { isStrict, isFailure: () => false, isAccepted: true };
   const file = baselineFile === resolveBaselinePath(true) ? [] : [toPathArgument(baselineFile)];
   const words = ['flatline', ...args, '--update-baseline', ...file];
-  return { isFailure, saveCommand: words.map(quoteShellArgument).join(' ') };
+  return { isStrict, isFailure, saveCommand: words.map(quoteShellArgument).join(' ') };
 }
 
 /** Without a dot or a slash, `--update-baseline` would take the path for a name. */
@@ -46,7 +48,7 @@ function toPathArgument(file: string): string {
 /** Says on stderr what was not compared, if stdout has the result in another format. */
 export function logUncomparedParts(
   result: CompareResult,
-  policy: UncomparedPolicy,
+  policy: ComparisonPolicy,
   terminal: Terminal,
 ): void {
   const parts = result.uncompared;

@@ -12,20 +12,17 @@ test('ten times the heartbeats fail, a tenth passes, and every format has the ro
   scenario('heartbeat: { interval: 10ms }');
   await run('after');
 
-  const same = await compare('before', 'same', '--strict');
+  const same = await compare('before', 'same', '--strict', '--verbose');
   expect(same.exitCode).toBe(0);
-  expect(same.stdout.replace(/\s+/g, ' ')).toContain('10 msg/s, 920 B/s over UDP');
+  expect(same.stdout).toMatch(/traffic per node, over UDP +920 B\/s +920 B\/s /);
   expect((await compare('after', 'before')).exitCode).toBe(0);
 
-  const { exitCode, headline, stdout, json } = await compare('before', 'after');
+  const { exitCode, stdout, json } = await compare('before', 'after');
   expect(exitCode).toBe(1);
-  expect(headline).toMatch(
-    /^before → after: \d worse.*; 10 times the traffic \(920 B\/s → 9.2 kB\/s per node over UDP\), same detection time, no false positives on either side$/m,
-  );
+  expect(stdout).toMatch(/^before → after: .*unpaired, heartbeat interval 100 ms → 10 ms$/m);
+  expect(stdout).toMatch(/^traffic per node, over UDP +920 B\/s +9\.2 kB\/s +×10 +worse$/m);
   expect(json()).toMatchObject({ paired: false, scenarios: [{ changes: { interval: { a: 100, b: 10 } } }] });
-  expect(stdout).toMatch(
-    /^ {2}heartbeats\n(?:.+\n)* {2}messages per node +10 msg\/s +100 msg\/s +×10 +worse/m,
-  );
+  expect(stdout).toMatch(/^messages per node +10 msg\/s +100 msg\/s +×10 +worse/m);
   for (const file of ['compare.md', 'compare.html'])
     expect(read(`.flatline/compare/${file}`)).toContain('100 msg/s');
 });
@@ -39,9 +36,11 @@ test('ten times the size fails against a baseline, on the same trials', async ()
 
   scenario('heartbeat: { bytes: 640 }');
   await run('broken');
-  const { exitCode, headline, json } = await compare('broken', '--baseline');
+  const { exitCode, stdout, json } = await compare('broken', '--baseline');
   expect(exitCode).toBe(1);
-  expect(headline).toMatch(/7.3 times the traffic \(.*; payload ×10\), same detection time/);
+  expect(stdout).toMatch(
+    /^traffic per node, over UDP +920 B\/s +6\.7 kB\/s +×7\.26 +worse\nbytes per node .* ×10 +worse\n\nFAIL {2}2 worse/m,
+  );
   expect(json()).toMatchObject({ paired: true, scenarios: [{ changes: { bytes: { a: 64, b: 640 } } }] });
 });
 

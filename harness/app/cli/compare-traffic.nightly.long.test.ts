@@ -16,6 +16,8 @@ export default definePattern({
 });`;
 }
 
+const TENFOLD_TRAFFIC = /traffic per node.* ×(10|9\.9\d) +worse$/m;
+
 test('a pattern that floods fails, whether by its code or by its interval', async () => {
   const { cwd, scenario, write, run, compare } = createProject();
   scenario('topology: { shape: all-to-all, nodes: 3 }', '{ fault: crash, node: n1, every: 10s, for: 4s }');
@@ -31,12 +33,12 @@ test('a pattern that floods fails, whether by its code or by its interval', asyn
   }
   expect((await compare('first', 'healthy', '--strict')).exitCode).toBe(0);
   const broken = await compare('first', 'broken');
-  expect([broken.exitCode, broken.headline]).toEqual([1, expect.stringContaining('10 times the traffic')]);
+  expect([broken.exitCode, broken.stdout]).toEqual([1, expect.stringMatching(TENFOLD_TRAFFIC)]);
 
   await run('before', '-p', 'push');
   await run('faster', '-p', 'push:interval=10ms');
   const faster = await compare('before', 'faster');
-  expect([faster.exitCode, faster.headline]).toEqual([1, expect.stringContaining('10 times the traffic')]);
+  expect([faster.exitCode, faster.stdout]).toEqual([1, expect.stringMatching(TENFOLD_TRAFFIC)]);
 });
 
 test('--interval compares as a changed interval, also where it lengthens crashes', async () => {
@@ -47,8 +49,8 @@ test('--interval compares as a changed interval, also where it lengthens crashes
   const same = await compare('plain', 'at-100ms', '--strict');
   expect([same.exitCode, same.json().paired]).toEqual([0, true]);
   for (const before of ['plain', 'at-100ms']) {
-    const { exitCode, headline } = await compare(before, 'at-10ms');
-    expect([exitCode, headline]).toEqual([1, expect.stringContaining('10 times the traffic')]);
+    const { exitCode, stdout } = await compare(before, 'at-10ms');
+    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(TENFOLD_TRAFFIC)]);
   }
   const { changes, traffic } = (await compare('plain', 'at-500ms')).json().scenarios[0]!;
   expect(changes!.scoredTime!.b).toBeGreaterThan(30_000);
@@ -62,8 +64,11 @@ test.each(['200ms', '1s'])(
     const common = ['run', './mine.yaml', '--simulate', '--trials', '4', '--reporter', 'json'];
     await flatline([...common, '--name', 'before'], { cwd });
     await flatline([...common, '--interval', interval, '--name', 'after'], { cwd });
-    const { exitCode, headline, json } = await compare('before', 'after');
-    expect([exitCode, headline]).toEqual([1, expect.stringMatching(/% of the traffic .*slower/)]);
+    const { exitCode, stdout, json } = await compare('before', 'after');
+    expect([exitCode, stdout]).toEqual([
+      1,
+      expect.stringMatching(/detection time.* worse$.*traffic per node[^\n]* better$/ms),
+    ]);
     const phi = json().scenarios[0]!.rows.filter(({ detector }) => detector === 'phi');
     const thresholdOf = (label = ''): string | undefined => /threshold=(\d+)/.exec(label)?.[1];
     expect(phi.map(({ labelB }) => thresholdOf(labelB))).toEqual(['1', '3', '8', '16']);

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { flatline, readLatestRunId } from '../../dev/testing/cli.ts';
+import { listLinesBeyondTables } from '../../dev/testing/screen-lines.ts';
 
 let cwd = '';
 const runs = ['300ms', '400ms'];
@@ -23,11 +24,21 @@ beforeAll(async () => {
 test('finds no difference between a run, itself and its own baseline', async () => {
   const [first] = folders;
   const itself = await flatline(['compare', first!, join('.flatline', 'runs', first!)], { cwd });
-  expect([itself.exitCode, itself.stdout.split('\n')[0]]).toEqual([
+  expect([itself.exitCode, itself.stdout]).toEqual([
     0,
-    expect.stringMatching(/^.* → .*: 0 worse, 8 unchanged$/),
+    expect.stringMatching(/^PASS {2}0 worse, 8 unchanged$/m),
   ]);
   expect((await flatline(['compare', first!, '--baseline', '--strict'], { cwd })).exitCode).toBe(0);
+});
+
+test('prints at most six lines beyond the table, and the method only with --verbose', async () => {
+  const { exitCode, stdout, stderr } = await flatline(['compare', ...folders], { cwd });
+  expect(exitCode).toBe(1);
+  const output = `${stdout}\n${stderr}`;
+  expect(listLinesBeyondTables(output).length).toBeLessThanOrEqual(6);
+  expect(output).toMatch(/\nFAIL {2}\d worse, .*\nreport: \S+compare\.html$/);
+  expect(stdout).not.toContain('Holm');
+  expect((await flatline(['compare', ...folders, '--verbose'], { cwd })).stdout).toContain('Holm');
 });
 
 test('calls a slower run worse, and saves it with --update-baseline', async () => {
@@ -36,7 +47,7 @@ test('calls a slower run worse, and saves it with --update-baseline', async () =
   const { exitCode, stdout, stderr } = await flatline(['compare', 'latest', ...named], { cwd });
   expect(exitCode).toBe(1);
   expect(stdout).toMatch(
-    /^ {2}fixed timeout=300ms → fixed timeout=400ms\n(?:.+\n)* {2}detection time, mean .* worse /m,
+    /^baseline → latest: fixed timeout=300ms → timeout=400ms in crash, simulated\n(?:.+\n)*detection time, mean .* worse$/m,
   );
   expect(stderr).toMatch(/new\.json: created with \d+ values/);
   expect(readFileSync(join(cwd, 'flatline-baseline.json'), 'utf8')).toBe(before);

@@ -41,7 +41,7 @@ test('SIGKILL of the harness ends paused nodes and Toxiproxy too, and the run ca
   expect(reported.exitCode, reported.stderr).toBe(0);
   const compared = await flatline(['compare', killed, killed], { cwd });
   expect(compared.exitCode, compared.stderr).toBe(0);
-  expect(compared.stdout).toMatch(/: 0 worse, (\d+ inconclusive, )?\d+ unchanged/);
+  expect(compared.stdout).toMatch(/PASS {2}0 worse, (\d+ inconclusive, )?\d+ unchanged/);
 });
 
 test('a run stops and saves its results if npm is terminated', async () => {

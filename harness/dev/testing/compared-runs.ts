@@ -31,7 +31,7 @@ export function createProject() {
       const { exitCode, stdout, stderr } = await flatline(['compare', ...args], { cwd });
       const json = (): CompareResult =>
         JSON.parse(readFileSync(join(cwd, '.flatline/compare/compare.json'), 'utf8'));
-      return { exitCode, stdout, stderr, headline: stdout.split('\n')[0]!, json };
+      return { exitCode, stdout, stderr, json };
     },
   };
 }

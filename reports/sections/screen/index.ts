@@ -51,7 +51,7 @@ const CHECK_KINDS: readonly FindingStatement['kind'][] = [
   'check verdict',
 ];
 
-interface Conclusion {
+interface Conclusion extends Pick<ReportScreen, 'answer'> {
   readonly title: string;
   readonly belowTitle: readonly ReportBlock[];
   /** The statements that the title and the blocks below it make. */
@@ -65,7 +65,7 @@ export function buildBenchmarkScreen(
   arrangeProblems: (checks: readonly ReportBlock[]) => ReportBlock[],
 ): ReportScreen {
   const statements = listScreenStatements(run);
-  const { title, belowTitle, stated } = conclude(run, statements);
+  const { belowTitle, stated, ...titles } = conclude(run, statements);
   const others = statements.filter(
     (statement) => !stated.includes(statement) && !statement.check && statement.kind !== 'passed all checks',
   );
@@ -82,7 +82,7 @@ export function buildBenchmarkScreen(
       ...describeUnsuited(run.scenarios).map((text) => createTextBlock(text)),
       ...arrangeProblems(buildScreenCheckBlocks(run, failed)),
     ],
-    title,
+    ...titles,
     belowTitle: [...belowTitle, ...(isDetectorSuite(run) ? namePassing(failed) : buildLimitsOfAnswer(run))],
   };
 }
@@ -137,7 +137,8 @@ function conclude(run: Result, statements: readonly FindingStatement[]): Conclus
   const headline = formatRunHeadline(run);
   if (first && CHECK_KINDS.includes(first.kind) && !isSpoiled(run, first)) {
     const summedUp = statements.filter(({ kind }) => CHECK_KINDS.includes(kind));
-    return withAnswer(qualifyHeadline(run, formatVerdictLine(run), true), summedUp);
+    const conclusion = withAnswer(qualifyHeadline(run, formatVerdictLine(run), true), summedUp);
+    return answer && answer.text !== '' ? { ...conclusion, answer: answer.text } : conclusion;
   }
   // Such a headline says more than any one statement, for example that every scenario is invalid.
   if (!isSingleDetectorTest(run) && headline !== describeFindings(omitExplainedFindings(run))[0]?.text)
