@@ -93,6 +93,8 @@ export interface ConnectionSetup {
   readonly observed?: readonly ConnectionEndName[];
   /** Set if the observed client reconnects only once the closing handshake that it began has ended. */
   readonly waitsForClose?: true;
+  /** Set if the client closes a short first connection, a probe, before the one that lasts. How long it took. */
+  readonly probeLife?: Ms;
   /** Set if the file has no `settings`. */
   readonly measured?: MeasuredHeartbeat;
   /** Set until the calibration has answered them. */

@@ -62,3 +62,8 @@ export function listPeerExports(protocol: PeerProtocol): string[] {
 /** The reason for which the scenarios that call offered functions are skipped. */
 export const NO_OFFER =
   'the client passes no function to offer(), so its use during a reconnect is untested; offer its usual action, such as sending a message';
+
+/** Returns how long a probe may take on a healthy link, where a live run is slower. A judgement call. */
+export function getMaxProbeLife(measuredLife: Ms): Ms {
+  return 2 * measuredLife + 200;
+}

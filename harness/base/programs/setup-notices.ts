@@ -58,6 +58,7 @@ export function listSetupNotices(setup: ConnectionSetup): RoleNotice[] {
     builtInPeer && createPeerNotice(builtInPeer, protocol!, transport),
     protocol?.greeting === 'empty-object' ? GUESSED_GREETING_NOTICE : undefined,
     observed && createObservedNotice(observed, transport),
+    setup.probeLife === undefined ? undefined : createProbeNotice(setup.probeLife),
   ];
   return notices.filter((notice) => notice !== undefined);
 }
@@ -161,6 +162,14 @@ function createObservedNotice(
     id: 'observed-connections',
     message: `up and down of ${ends} are observed at the ${transport ? 'event stream' : 'WebSocket'}`,
     advice: 'call up() and down() to report what the application itself believes',
+  };
+}
+
+function createProbeNotice(life: Ms): RoleNotice {
+  return {
+    id: 'probe-connection',
+    message: `the client closes its first connection after ${formatDurationSpaced(life)}, so that counts as a probe, and the next is judged`,
+    advice: 'if it is meant to last, look for what closes it',
   };
 }
 

@@ -11,6 +11,7 @@ import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, PlannedClose, RecordedTrial } from '../../../trace/trace.ts';
 import { listDeclaredGiveUps } from './give-ups.ts';
 import { findHiddenSpans, listHiddenCloses } from './hidden-closes.ts';
+import { listProbes } from './probes.ts';
 import { formatLength, formatTrialTime, nameNode } from './trial-wording.ts';
 
 /** A client that is away for this many times the interval plus the timeout may never return. A judgement call. */
@@ -21,7 +22,7 @@ const SAME_TIME_MS: Ms = 1;
 /** The times of the drops that were planned, by the name of the link on which each end received. */
 const getPlannedDrops = memoizeWeak((trial: RecordedTrial): Map<string, Ms[]> => {
   const { plan, product } = trial;
-  const closes = [...(product?.plannedCloses ?? []), ...listHiddenCloses(trial)].sort((a, b) => a.at - b.at);
+  const closes = [...(product?.plannedCloses ?? []), ...listHiddenCloses(trial), ...listProbes(trial)].sort((a, b) => a.at - b.at);
   if (closes.length === 0) return new Map();
   const system = requireConnectionSystem(plan.pattern);
   const { timeout, setup } = system;

@@ -4,7 +4,7 @@ import { getCalledNode, getClosedNode, getSendingNode, needsOffer } from '../../
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { ConnectionEndName, ConnectionSetup } from '../../../base/model/connection.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
-import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
+import { getMaxProbeLife, NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
@@ -44,7 +44,7 @@ export async function waitUntilReady(
   clock: StartupClock,
 ): Promise<string | undefined> {
   const ends = starting.map(({ recorder }) => recorder);
-  if (plan.scenario.clients === undefined) await waitUntilConnected(starting, plan, clock);
+  if (plan.scenario.clients === undefined) await waitForLastingConnections(starting, plan, clock);
   else if (!(await staysConnected(starting, plan, clock))) return NOT_SEVERAL_CLIENTS;
   await waitForSenders(ends, plan, clock);
   // A search draws traffic before it knows who can send. An end without a send function then sends nothing.
@@ -93,6 +93,19 @@ async function explainIfUnclosable(
   return undefined;
 }
 
+/** A client's probe must be over by time 0, so that the faults meet the connection that lasts. */
+async function waitForLastingConnections(
+  ends: readonly StartingEnd[],
+  plan: TrialPlan,
+  clock: StartupClock,
+): Promise<void> {
+  await waitUntilConnected(ends, plan, clock);
+  const probeLife = getTestedSystem(plan).setup?.probeLife;
+  if (probeLife === undefined) return;
+  await clock.sleep(getMaxProbeLife(probeLife));
+  await waitUntilConnected(ends, plan, clock);
+}
+
 /** Resolves when every client and every watcher have called `up()`. */
 async function waitUntilConnected(
   ends: readonly StartingEnd[],
@@ -128,13 +141,15 @@ async function staysConnected(
   clock: StartupClock,
 ): Promise<boolean> {
   try {
-    await waitUntilConnected(ends, plan, clock);
+    await waitForLastingConnections(ends, plan, clock);
   } catch (error) {
     if (error instanceof FlatlineError) return false;
     throw error;
   }
-  await clock.sleep(2 * getPromise(getTestedSystem(plan)));
-  return ends.every(({ recorder: { role, drops } }) => role === 'server' || drops === 0);
+  const system = getTestedSystem(plan);
+  await clock.sleep(2 * getPromise(system));
+  const probes = system.setup?.probeLife === undefined ? 0 : 1;
+  return ends.every(({ recorder: { role, drops } }) => role === 'server' || drops <= probes);
 }
 
 /** Gives a server that must send traffic, but is not a watcher, one timeout to call `up()`. */

@@ -15,6 +15,7 @@ import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { findEndOfFaults } from '../../checks/chaos-recovery.ts';
 import type { RuleViolation } from '../../rules/outcome.ts';
+import { omitProbeActivity } from '../probes.ts';
 import { TrafficSpans } from './traffic-spans.ts';
 
 /** One end of a connection whose handshake was completed. */
@@ -65,7 +66,7 @@ export class ConnectionHistory {
     this.end = end.end;
     this.nodes = plan.nodes.map(({ id }) => id);
     this.clients = this.nodes.filter((node) => node !== 'server');
-    this.#events = product?.events ?? [];
+    this.#events = omitProbeActivity(product?.events ?? [], trial);
     const injected = faultRecords
       .map(({ faultEvent, began, ended }) => ({
         effect: plan.faultEvents[faultEvent]!.effect,

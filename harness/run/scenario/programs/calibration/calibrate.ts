@@ -5,6 +5,7 @@
 
 import type { MessageLabel } from '../../../../base/event-log.ts';
 import type { ConnectionSystemConfiguration } from '../../../../base/model/candidate.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type {
   ConnectionEndName,
   ConnectionSetup,
@@ -22,6 +23,7 @@ import { waitsForCloseEvent } from './close-wait.ts';
 import { isolateHeartbeat } from './isolate-heartbeat.ts';
 import { EXCHANGE_TIME_MS } from './link-activity.ts';
 import { isFirstMessageIgnored } from './login.ts';
+import { MAX_PROBE_LIFE_MS, measureProbe, PROBE_PHASES } from './probe.ts';
 import { addProgramErrors } from './program-errors.ts';
 import { type HeartbeatReading, isHeardBy, listActingWatchers } from './read-heartbeat.ts';
 import { limitCalibrationTime } from './time-limit.ts';
@@ -69,7 +71,7 @@ export function calibrate(
 }
 
 async function answerQuestions(
-  { file, setup: described }: ConnectionSystemConfiguration,
+  { file, setup: described, timeout }: ConnectionSystemConfiguration,
   plan: PlanCalibrationTrial,
   stop: AbortSignal,
 ): Promise<ConnectionSetup> {
@@ -79,8 +81,10 @@ async function answerQuestions(
   try {
     trials = await CalibrationTrials.open(plan, stop);
     const setup = await findObservedEnds(trials, given, mayNotReport);
-    if (!lacksSettings && !setup.builtInPeer) return setup;
-    const found = await findProtocol(trials, setup, file);
+    // A close at the code's own timeout is a false positive, however short that timeout is.
+    const maxProbeLife = Math.min(MAX_PROBE_LIFE_MS, lacksSettings ? Infinity : timeout / 2);
+    if (!lacksSettings && !setup.builtInPeer) return await addProbe(trials, setup, maxProbeLife);
+    const found = await findProtocol(trials, setup, { file, maxProbeLife });
     const attempt = lacksSettings ? await resolveAmbiguity(trials, found) : found;
     const { protocol } = attempt.setup;
     return {
@@ -146,9 +150,13 @@ async function findObservedEnds(
 }
 
 /** Tries the guesses of a built-in peer, and keeps the first with which pings flow and the connection stays up. */
-async function findProtocol(trials: Trials, setup: ConnectionSetup, file: string): Promise<Attempt> {
+async function findProtocol(
+  trials: Trials,
+  setup: ConnectionSetup,
+  { file, maxProbeLife }: { file: string; maxProbeLife: Ms },
+): Promise<Attempt> {
   const { protocol } = setup;
-  if (!protocol) return measure(trials, setup);
+  if (!protocol) return measurePastProbe(trials, setup, maxProbeLife);
   const greetings: PeerProtocol['greeting'][] =
     protocol.greeting === 'exported' || setup.transport ? [protocol.greeting] : ['none', 'empty-object'];
   const answers = protocol.answer === 'exported' ? (['exported'] as const) : GUESSED_ANSWERS;
@@ -156,7 +164,7 @@ async function findProtocol(trials: Trials, setup: ConnectionSetup, file: string
   for (const greeting of greetings) {
     for (const answer of answers) {
       const guess = { ...setup, protocol: { ...protocol, greeting, answer, expectsHeartbeats: false } };
-      const attempt = await measure(trials, guess).catch((error: unknown) => {
+      const attempt = await measurePastProbe(trials, guess, maxProbeLife).catch((error: unknown) => {
         // A greeting that was not asked for can make the client fail to start.
         if (attempts.length === 0) throw error;
       });
@@ -202,6 +210,24 @@ function sendsHeartbeats({ setup, heartbeat, rhythms, lostAfter }: Attempt): boo
   if (lostAfter !== undefined || setup.protocol!.heartbeatInterval === undefined) return true;
   const longest = heartbeat.kind === 'ambiguous' ? setup.protocol!.heartbeatInterval : heartbeat.interval;
   return rhythms.some((rhythm) => isHeardBy(rhythm, setup.builtInPeer!) && rhythm.interval <= longest);
+}
+
+/** Returns the setup unchanged unless the client probes. If the ends do not connect, the run itself says why. */
+async function addProbe(trials: Trials, setup: ConnectionSetup, maxLife: Ms): Promise<ConnectionSetup> {
+  try {
+    const probeLife = measureProbe(await trials.recordPhases(setup, PROBE_PHASES), maxLife);
+    return probeLife === undefined ? setup : { ...setup, probeLife };
+  } catch (error) {
+    if (error instanceof FlatlineError) return setup;
+    throw error;
+  }
+}
+
+async function measurePastProbe(trials: Trials, setup: ConnectionSetup, maxLife: Ms): Promise<Attempt> {
+  const attempt = await measure(trials, setup);
+  if (attempt.lostAfter === undefined || attempt.lostAfter > maxLife) return attempt;
+  const probing = await addProbe(trials, setup, maxLife);
+  return probing === setup ? attempt : measure(trials, probing);
 }
 
 async function measure(trials: Trials, setup: ConnectionSetup): Promise<Attempt> {

@@ -11,6 +11,7 @@ import { FlatlineError } from '../../../../base/util/errors.ts';
 import { findLoadingScope } from '../../../../base/util/loading/loading-scope.ts';
 import { CONNECTION_ROLES, getNodeRole } from '../../../../base/watching.ts';
 import { withHeartbeatTimes } from '../../../../judge/candidates/programs/connection-systems.ts';
+import { omitProbeActivity } from '../../../../judge/scoring/programs/probes.ts';
 import type { LoggedTrial } from '../../../../trace/trace.ts';
 import type { OpeningStep } from '../../../programs/connection/opening.ts';
 import { logEarlyWarnings } from '../../../programs/virtual/early-warnings.ts';
@@ -118,7 +119,8 @@ export class CalibrationTrials {
         where: pattern.file,
         fix: '`answer` gets every message, as a string or a Buffer; return nothing for those that need no answer',
       });
-    return { planned, pattern, trial, log, opening };
+    const events = omitProbeActivity(log.events, { ...trial, plan: { ...trial.plan, pattern } });
+    return { planned, pattern, trial, log: { ...log, events }, opening };
   }
 
   close(): Promise<void> {
