@@ -47,6 +47,7 @@ const EFFECT_KINDS: Readonly<Record<FaultEffect['kind'], EffectKind>> = {
   'wall-clock': { strikes: 'node', excuses: 'nothing', state: 'on a stepped wall clock' },
   traffic: { strikes: 'node', excuses: 'connecting', state: 'sending messages' },
   call: { strikes: 'node', excuses: 'connecting', state: 'called by its application' },
+  'cut-event': { strikes: 'node', excuses: 'connecting', state: 'ending its event streams' },
   page: { strikes: 'node', excuses: 'detecting', state: 'a hidden, frozen or offline page' },
 };
 
@@ -169,6 +170,11 @@ export function getClosedNode(effect: FaultEffect): NodeId | undefined {
 /** Whether an effect stops the server as a deployment does: by its close() if it has one, or else by SIGTERM. */
 export function deploysServer(effect: FaultEffect): boolean {
   return effect.kind === 'down' && effect.node === 'server' && effect.callsClose === 'if-returned';
+}
+
+/** Whether an effect ends the event streams of a node in the middle of an event. */
+export function endsStreamsMidEvent(effect: FaultEffect): boolean {
+  return effect.kind === 'cut-event';
 }
 
 /** Whether an effect answers new connections with an HTTP error. */

@@ -4,6 +4,7 @@ export const SCENARIO_NEEDS = {
   watcher: 'A connection system whose `watchers` is not empty.',
   timeout: 'A connection system with a known timeout.',
   'own-client': 'A connection system whose file exports a `client`.',
+  'event-stream': 'A connection system that was seen to connect by an event stream.',
   'short-delays': 'Settings with which no latency exceeds 7 minutes, at which TCP gives up.',
   detector: 'Detectors that you name. A `promise` is then the timeout that flatline measures for each.',
   peers: 'A cluster of two nodes or more. A single node is an error.',

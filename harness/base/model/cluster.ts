@@ -82,4 +82,5 @@ export type ClusterCapability =
   | 'while-up'
   | 'close-call'
   | 'call'
+  | 'cut-event'
   | 'page';

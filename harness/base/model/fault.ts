@@ -106,6 +106,8 @@ export type FaultEffect =
   | ({ readonly kind: 'traffic'; readonly node: NodeId } & ApplicationTraffic)
   /** The application calls a function of its client. */
   | { readonly kind: 'call'; readonly node: NodeId; readonly callee: Callee }
+  /** The server ends each of its event streams in order, but in the middle of an event. */
+  | { readonly kind: 'cut-event'; readonly node: NodeId }
   | ({ readonly kind: 'page'; readonly node: NodeId } & PageFault);
 
 /**

@@ -62,6 +62,7 @@ const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
   'wall-clock': { node, by: z.number() },
   traffic: { node, bytes: z.int().min(1), perSecond: z.number().nonnegative(), burst: z.int().nonnegative() },
   call: { node, callee: z.union([z.string().min(1), z.int().min(1)]) },
+  'cut-event': { node },
   page: { node, condition: z.enum(['hidden', 'frozen', 'offline']), wakeUp: time.optional() },
 };
 

@@ -8,6 +8,7 @@ import clockDrift from './clock-drift.ts';
 import clockJump from './clock-jump.ts';
 import close from './close.ts';
 import crash from './crash.ts';
+import cutEvent from './cut-event.ts';
 import duplicate from './duplicate.ts';
 import flapping from './flapping.ts';
 import forget from './forget.ts';
@@ -51,6 +52,7 @@ export const faults = {
   'bad-gateway': badGateway,
   forget,
   truncate,
+  'cut-event': cutEvent,
   duplicate,
   reorder,
   crash,

@@ -117,7 +117,7 @@ test('each scenario and each rule of the survey is in one column', async () => {
   // The files of the survey offer no functions, and declare no limit on attempts.
   const forOffers = ['call-steps', 'call-after-outage', 'attempt-limit'];
   const checks = [...scenarios, ...CONNECTION_RULE_NAMES].filter(
-    (name) => !['day', 'no-crash', ...forPages, ...forOffers].includes(name),
+    (name) => !['day', 'no-crash', 'half-event', ...forPages, ...forOffers].includes(name),
   );
   expect(Object.values(CHECKS_BY_COLUMN).flat().toSorted()).toEqual(checks.toSorted());
 });

@@ -29,6 +29,7 @@ export const NODE_FAULT_NAMES: readonly string[] = [
   ...CLOCK_FAULTS,
   'traffic',
   'call',
+  'cut-event',
 ];
 
 export function buildNodeTimeline(

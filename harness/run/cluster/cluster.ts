@@ -61,6 +61,8 @@ export interface Cluster {
   traffic?(node: NodeId, options: ApplicationTraffic): Promise<UndoFault>;
   /** Calls a function of a client, and does not wait for its result. Only connection systems support this. */
   call?(node: NodeId, callee: Callee): Promise<UndoFault>;
+  /** Ends a server's event streams in the middle of an event. Only connection systems support this. */
+  endStreamsMidEvent?(node: NodeId): Promise<UndoFault>;
   /** Hides or freezes the page of a client, or tells it that it is offline. Only pages support this. */
   page?(node: NodeId, fault: PageFault): Promise<UndoFault>;
   /** Returns the current leader, if one is known. Only real systems have leaders. */

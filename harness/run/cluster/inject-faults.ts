@@ -123,6 +123,8 @@ function startFault(
       return cluster.stepWallClock?.(effect.node, effect.by);
     case 'call':
       return cluster.call?.(effect.node, effect.callee);
+    case 'cut-event':
+      return cluster.endStreamsMidEvent?.(effect.node);
     case 'page':
       return cluster.page?.(effect.node, effect);
     case 'traffic': {

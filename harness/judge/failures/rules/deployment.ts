@@ -1,17 +1,21 @@
-/** Diagnoses a client that takes a step of a deployment as final. */
-import { answersWithHttpError, deploysServer } from '../../../base/effects.ts';
+/** Diagnoses a client that takes a step of a deployment, or the orderly end of a stream, as final. */
+import { answersWithHttpError, deploysServer, endsStreamsMidEvent } from '../../../base/effects.ts';
 import type { EventOfKind } from '../../../base/event-log.ts';
 import { nameConnection, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
 import { referToAttempt } from './drop.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';
 
 /** @param attempt the client's last one in the trial, which `closed` has ended */
-export function explainStopInDeployment(
+export function explainStopAfterOrderlyEnd(
   context: RuleContext,
   attempt: EventOfKind<'connect'>,
   closed: EventOfKind<'closed'>,
 ): RuleFinding | undefined {
-  return explainHttpError(context, attempt, closed) ?? explainCleanClose(context, attempt, closed);
+  return (
+    explainHttpError(context, attempt, closed) ??
+    explainCleanClose(context, attempt, closed) ??
+    explainHalfEvent(context, attempt, closed)
+  );
 }
 
 /** A client that has tried again after an earlier 502 has stopped for another reason, such as a limit. */
@@ -61,6 +65,27 @@ function explainCleanClose(
       fix: 'Reconnect after every close that the application did not ask for, whatever its code or `wasClean`. If a goodbye means "stay away" in your protocol, let a server that restarts send another, such as the code 1001.',
     },
     events: [farewell, closed],
+    call: referToAttempt(context, attempt),
+  };
+}
+
+function explainHalfEvent(
+  context: RuleContext,
+  attempt: EventOfKind<'connect'>,
+  closed: EventOfKind<'closed'>,
+): RuleFinding | undefined {
+  const ending = context.index.faults.find(
+    ({ effect, from }) => endsStreamsMidEvent(effect) && attempt.at < from && from <= closed.at,
+  );
+  if (!ending) return undefined;
+  return {
+    diagnosis: {
+      rule: 'stops-after-half-event',
+      cause: 'The client took a stream that ended inside an event for finished.',
+      evidence: `At ${formatTime(context, ending.began)}, the response on ${nameConnection(attempt.connection)} ended without an error, after half of an event. ${nameNodeFirst(attempt.node)} never tried again.`,
+      fix: 'If the response ends while an event is unfinished, discard that event and connect again.',
+    },
+    events: [ending.began, closed],
     call: referToAttempt(context, attempt),
   };
 }

@@ -56,6 +56,8 @@ export function describeFault({ name, effect }: LoggedFault, { mode, gaps }: Eve
         : { start: `application sends ${effect.burst} messages at once`, end: undefined };
     case 'call':
       return { start: 'application calls its client', end: undefined };
+    case 'cut-event':
+      return { start: 'ends its streams inside an event', end: undefined };
     case 'page':
       return PAGE_FAULT_TEXTS[effect.condition];
     case 'process':

@@ -2,6 +2,7 @@
  * Finds the losses of a connection that no check counts: those that an end has planned, and those in the time
  * that the recovery limit adds to a scenario, which tests only whether a client comes back and stays.
  */
+import { endsStreamsMidEvent } from '../../../base/effects.ts';
 import { type Link, linkName, type Ms } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
@@ -22,7 +23,12 @@ const SAME_TIME_MS: Ms = 1;
 /** The times of the drops that were planned, by the name of the link on which each end received. */
 const getPlannedDrops = memoizeWeak((trial: RecordedTrial): Map<string, Ms[]> => {
   const { plan, product } = trial;
-  const closes = [...(product?.plannedCloses ?? []), ...listHiddenCloses(trial), ...listProbes(trial)].sort((a, b) => a.at - b.at);
+  const closes = [
+    ...(product?.plannedCloses ?? []),
+    ...listHiddenCloses(trial),
+    ...listProbes(trial),
+    ...listEndedStreams(trial),
+  ].sort((a, b) => a.at - b.at);
   if (closes.length === 0) return new Map();
   const system = requireConnectionSystem(plan.pattern);
   const { timeout, setup } = system;
@@ -46,6 +52,17 @@ const getPlannedDrops = memoizeWeak((trial: RecordedTrial): Map<string, Ms[]> =>
   const byLink = Map.groupBy(planned, ({ node, peer }) => linkName({ from: peer, to: node }));
   return new Map([...byLink].map(([name, drops]) => [name, drops.map(({ at }) => at)]));
 });
+
+/** The fault `cut-event` plans the end of each stream that is open when it strikes. */
+function listEndedStreams({ plan, product, faultRecords }: RecordedTrial): PlannedClose[] {
+  return faultRecords
+    .filter(({ faultEvent }) => endsStreamsMidEvent(plan.faultEvents[faultEvent]!.effect))
+    .flatMap(({ began: [struckAt] }) =>
+      (product?.drops ?? []).flatMap(({ node, peer, at, upAt }) =>
+        upAt !== undefined && upAt <= struckAt && struckAt <= at ? { node, peer, at: struckAt, upAt } : [],
+      ),
+    );
+}
 
 /** Whether a link's connection was lost at `lostAt` because one of its ends closed it by plan. */
 export function isPlannedDisconnect(trial: RecordedTrial, link: Link, lostAt: Ms): boolean {

@@ -4,6 +4,7 @@
 
 import {
   deploysServer,
+  endsStreamsMidEvent,
   findMiddleboxTraits,
   getCalledNode,
   getClosedNode,
@@ -50,6 +51,10 @@ function explainIfImpossible(
   const isRestart = role === 'server' && Number.isFinite(until);
   if (role === setup?.builtInPeer && getClosedNode(effect) !== undefined && !isRestart)
     return `it tests close() of the ${role}, which is built in; export a \`${role}\` of your own`;
+  if (endsStreamsMidEvent(effect)) {
+    if (role !== 'server') return 'only a server has event streams to end; use `node: server`';
+    if (setup?.transport !== 'event-stream') return 'no event stream was seen';
+  }
   if (getCalledNode(effect) !== undefined) {
     if (role === 'server') return 'only a client offers functions; use `node: client`';
     if (commands.includes(role) || role === setup?.builtInPeer) return NO_OFFER;

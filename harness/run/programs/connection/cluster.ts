@@ -94,6 +94,11 @@ export class ConnectionCluster
     return async () => undefined;
   }
 
+  async endStreamsMidEvent(node: NodeId): Promise<UndoFault> {
+    await this.#getEnd(node).process.endStreamsMidEvent();
+    return async () => undefined;
+  }
+
   page(node: NodeId, fault: PageFault): Promise<UndoFault> {
     return this.#getEnd(node).pageFaults.add(fault);
   }

@@ -15,7 +15,7 @@ const STREAM_HEAD =
 /** An answer of a known length is complete already. */
 const FIXED_LENGTH = /^content-length:/im;
 /** Ends a response on a socket that may stay open for the next request. */
-const LAST_CHUNK = '\r\n0\r\n\r\n';
+export const LAST_CHUNK = '\r\n0\r\n\r\n';
 /** The default limit of Node.js. */
 const MAX_HEAD_BYTES = 16_384;
 

@@ -202,6 +202,9 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
     case 'call':
       void runtime.call(order.callee, (line) => process.stderr.write(line));
       break;
+    case 'end-streams-mid-event':
+      runtime.servedStreams?.endMidEvent();
+      break;
     case 'stall':
       // After the check phase, Node.js runs late timers before it reads sockets. That order is the hazard of
       // a stall, and a stall inside a timer would hide it.

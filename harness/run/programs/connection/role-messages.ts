@@ -89,6 +89,7 @@ export type RoleOrder =
   | ({ readonly kind: 'start' } & RoleStart)
   | { readonly kind: 'call-close' }
   | { readonly kind: 'call'; readonly callee: Callee }
+  | { readonly kind: 'end-streams-mid-event' }
   | { readonly kind: 'stall'; readonly length: Ms }
   | { readonly kind: 'check-wall-clock' }
   | { readonly kind: 'step-wall-clock'; readonly by: Ms }

@@ -27,6 +27,7 @@ import type { RoleAddress, RoleEvent } from './role-messages.ts';
 import { OfferedFunctions, rejectOfferOfServer } from './role-offers.ts';
 import { openRolePage } from './role-page.ts';
 import { importBuiltInPeer } from './role-peer.ts';
+import { ServedStreams } from './served-streams.ts';
 import { watchForEngineIoServer } from './socket-io.ts';
 import { watchSockets } from './socket-taps.ts';
 import { observeWebSockets } from './websocket-observer.ts';
@@ -58,6 +59,8 @@ export class RoleRuntime {
   readonly connections: ReportedConnections;
   /** Set once a client in the browser environment has started. */
   page: PageContext | undefined;
+  /** Set once the server of an event stream has started. */
+  servedStreams: ServedStreams | undefined;
   readonly #platform: RolePlatform;
   /** The messages and subjects of the notices so far, by their ID. */
   readonly #notices = new Map<string, Set<string>>();
@@ -195,6 +198,7 @@ export class RoleRuntime {
     const reportStep = (step: OpeningStep): void => this.#platform.onOpeningStep(step);
     const opening = role === 'client' ? new OpeningObserver(reportStep) : undefined;
     if (role === 'server' && setup?.builtInPeer === 'client') watchForEngineIoServer(reportStep);
+    if (role === 'server' && setup?.transport === 'event-stream') this.servedStreams = new ServedStreams();
     if (role === setup?.builtInPeer) {
       const { loadBuiltInPeer } = await importBuiltInPeer(role);
       return loadBuiltInPeer(selection, await importPeerExports(selection), notify, () =>

@@ -250,6 +250,10 @@ export class RoleProcess {
     await this.#sendAndConfirm({ kind: 'call', callee });
   }
 
+  async endStreamsMidEvent(): Promise<void> {
+    await this.#sendAndConfirm({ kind: 'end-streams-mid-event' });
+  }
+
   async updatePage(conditions: PageConditions): Promise<void> {
     await this.#sendAndConfirm({ kind: 'update-page', conditions });
   }

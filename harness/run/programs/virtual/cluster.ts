@@ -25,6 +25,7 @@ export interface VirtualNode {
     /** Calls the role's own close(). Resolves when its process has exited, or was killed after `grace`. */
     callClose(grace: Ms): Promise<void>;
     call(callee: Callee): void;
+    endStreamsMidEvent(): void;
   };
   /**
    * Ends the node's processes, after a graceful shutdown if `grace` is set. Resolves when they have exited.
@@ -120,6 +121,11 @@ export class VirtualCluster implements ClusterWithout<'busy' | 'slow' | 'clock'>
 
   async call(id: NodeId, callee: Callee): Promise<UndoFault> {
     this.#nodes.get(id)!.connectionEnd!.call(callee);
+    return async () => undefined;
+  }
+
+  async endStreamsMidEvent(id: NodeId): Promise<UndoFault> {
+    this.#nodes.get(id)!.connectionEnd!.endStreamsMidEvent();
     return async () => undefined;
   }
 

@@ -99,6 +99,10 @@ export class VirtualEnd implements VirtualNode {
     else this.#role!.call(callee);
   }
 
+  endStreamsMidEvent(): void {
+    this.#role!.endStreamsMidEvent();
+  }
+
   crash(grace?: Ms): Promise<void> {
     this.#role!.expectExit();
     return this.#stop(grace);

@@ -129,6 +129,10 @@ export class VirtualRole {
     this.#host.post(() => void this.#runtime.call(callee, (line) => this.#host.write('stderr', line)));
   }
 
+  endStreamsMidEvent(): void {
+    this.#host.post(() => this.#runtime.servedStreams?.endMidEvent());
+  }
+
   /** Calls the role's own close(), and lets the process exit when nothing keeps it alive. */
   callClose(): void {
     this.#isClosing = true;

@@ -7,7 +7,7 @@ import type { ConnectionSystemConfiguration, PatternConfiguration } from '../../
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { FaultSpec, Scenario } from '../../../base/model/scenario.ts';
 import { lacksKnownTimeout, MAX_UNTIMED_SILENCE_MS, noticesSilence } from '../../../base/watching.ts';
-import { createSkipError } from '../inapplicable.ts';
+import { createSkipError, NeedsEventStreamError } from '../inapplicable.ts';
 import { MAX_TRIAL_MS } from '../plan.ts';
 import { returnsQuickly, withQuickReturn } from './quick-return.ts';
 
@@ -22,6 +22,14 @@ export function rejectIfNothingToJudge(scenario: Scenario, patterns: readonly Pa
   if (systems.length === 0) return;
   const { name, needs = [] } = scenario;
   if (returnsQuickly(scenario, systems)) return;
+  if (needs.includes('event-stream') && systems.every(({ setup }) => setup?.transport !== 'event-stream')) {
+    const reason = 'needs an event stream, and none was seen';
+    const fix = 'choose another scenario';
+    throw new NeedsEventStreamError(
+      { code: 'unsupported', message: `${name} ${reason}`, where: 'flag --system', fix },
+      reason,
+    );
+  }
   if (needs.includes('own-client') && systems.every(({ setup }) => setup?.builtInPeer === 'client'))
     throw createSkipError(name, 'tests the client, which is built in', 'export a `client` of your own');
   if (needs.includes('watcher') && systems.every(({ watchers }) => watchers.length === 0))
