@@ -31,9 +31,10 @@ test('gives no advice on a setting of today if the run is too short to choose on
   });
   const html = await htmlOf(withFindings({ ...valid, scenarios: [{ ...valid.scenarios[0]!, rows }] }));
   expect(html).toMatch(/<h1[^>]*>No winner yet/);
-  expect(html.match(/(?<=<template data-setting="[^"]+">).*?<\/b>/g)).toEqual(
-    Array.from({ length: 2 }, () => '<p><b>Inconclusive.</b>'),
-  );
+  const verdicts = [
+    .../<template data-choice="fixed.*<\/template>/s.exec(html)![0].matchAll(/<b>(.*?)<\/b>/g),
+  ].map(([, verdict]) => verdict);
+  expect(new Set(verdicts)).toEqual(new Set(['Inconclusive.']));
 });
 
 test('loads nothing from the network and escapes names', async () => {
@@ -53,10 +54,15 @@ describeInChromium((openPage) => {
 
   test('answers first, without console messages or requests', async () => {
     const { page, problems } = await open(valid);
-    expect(await page.locator('h1').innerText()).toContain('Best: patient 3s');
-    expect(await page.locator('.lead').innerText()).toContain('92% sooner, but had 70 false positives');
-    expect(await page.locator('.ranking tbody th').allInnerTexts()).toEqual(['patient 3s', 'fixed 300ms']);
-    expect(await page.locator('h2').allInnerTexts()).toEqual([
+    expect(await page.locator('h1:visible').innerText()).toContain('Best: patient 3s');
+    expect(await page.locator('.lead:visible').innerText()).toContain(
+      '92% sooner, but had 70 false positives',
+    );
+    expect(await page.locator('.ranking tbody th:visible').allInnerTexts()).toEqual([
+      'patient 3s',
+      'fixed 300ms',
+    ]);
+    expect(await page.locator('h2:visible, .folded h2').allInnerTexts()).toEqual([
       'Detection time against false positives',
       'Ranking',
       'Counts and costs',
@@ -79,12 +85,15 @@ describeInChromium((openPage) => {
     }));
     const html = await htmlOf(withFindings({ ...valid, scenarios }));
     const { page } = await openPage(html, 'light', { scripts: false });
-    const winners = page.locator('.chosen:visible, .ranking .winner th:visible');
+    const winners = page.locator('h1:visible, .ranking .winner th:visible');
     await page.locator('.notes summary:visible').click();
     expect(await page.locator('.ranking').innerText()).toMatch(/patient 3s.*Observed: 5 link-hours/s);
-    expect(await winners.allInnerTexts()).toEqual(['patient 3s', 'patient 3s']);
+    expect(await winners.allInnerTexts()).toEqual(['Best at 100 ms: patient 3s', 'patient 3s']);
     await page.getByRole('radio', { name: '50 ms' }).check();
-    expect(await winners.allInnerTexts()).toEqual(['fixed 300ms', 'fixed 300ms']);
+    expect(await winners.allInnerTexts()).toEqual([
+      expect.stringMatching(/^Best at 50 ms: fixed 300ms/),
+      'fixed 300ms',
+    ]);
     expect(await page.locator('.chart-row text:visible').allTextContents()).toContain('fixed 300ms: 0.25 s');
   });
 
@@ -92,9 +101,9 @@ describeInChromium((openPage) => {
     const rows = Array.from({ length: 8 }, (_, i) => ({ times: [1000 * (i + 1)] }));
     const { page } = await open(buildTimeoutRun(...rows));
     await page.setViewportSize({ width: 1200, height: 900 });
-    expect((await page.locator('h1').boundingBox()).height).toBeLessThan(40);
-    expect(await page.locator('.charts ~ .ranking tbody tr').count()).toBe(8);
-    const notes = await page.locator('.notes').boundingBox();
+    expect((await page.locator('h1:visible').boundingBox()).height).toBeLessThan(40);
+    expect(await page.locator('.charts ~ .ranking tbody tr:visible').count()).toBe(8);
+    const notes = await page.locator('.notes:visible').boundingBox();
     expect(notes.y + notes.height).toBeLessThanOrEqual(900);
   });
 
@@ -111,7 +120,7 @@ describeInChromium((openPage) => {
 
   test('names no winner if the run is invalid', async () => {
     const { page, problems } = await open(SAMPLE_RUN_RESULT);
-    expect(await page.locator('h1').innerText()).toBe(
+    expect(await page.locator('h1:visible').innerText()).toBe(
       'Scenario crash is invalid: a fault was not delivered.',
     );
     expect(await page.locator('.winner, .stats, #today').count()).toBe(0);
@@ -139,7 +148,7 @@ describeInChromium((openPage) => {
     const advice = page.locator('#today [role=status]');
     await expect
       .poll(() => advice.innerText())
-      .toContain('Keep it only if 70 false positives in 5 link-hours are acceptable.');
+      .toContain('Change to patient 3s. It is over the budget, with 14 false positives per link-hour.');
     expect(await page.locator('tr.today th').first().innerText()).toContain('fixed');
     expect(new URL(page.url()).hash).toBe('#today=fixed%20300ms');
     await page.reload();
@@ -158,7 +167,7 @@ describeInChromium((openPage) => {
         scenarios: [{ ...scenario, invalid: [], rows, links: [], delivery: [] }],
       }),
     );
-    expect(await page.locator('h1').count()).toBe(1);
+    expect(await page.locator('h1:visible').count()).toBe(1);
     expect(problems).toEqual([]);
   });
 

@@ -21,14 +21,14 @@ describeInChromium((openPage) => {
     async (width) => {
       const { page, problems } = await open(valid);
       await page.setViewportSize({ width, height: 800 });
-      const headline = await page.locator('h1').boundingBox();
+      const headline = await page.locator('h1:visible').boundingBox();
       const contents = page.locator('.contents summary');
       const metrics = page.locator('details#crash');
       expect(await metrics.isVisible()).toBe(false);
       // The second time, the address already ends in the link's fragment.
       for (const attempt of ['first', 'second']) {
         await contents.click();
-        expect(await page.locator('h1').boundingBox()).toEqual(headline);
+        expect(await page.locator('h1:visible').boundingBox()).toEqual(headline);
         await page.locator('.contents a', { hasText: 'All metrics' }).click();
         await expect.poll(() => metrics.isVisible(), { message: attempt }).toBe(true);
         expect(await page.locator('.contents nav').isVisible()).toBe(false);
@@ -46,7 +46,7 @@ describeInChromium((openPage) => {
     const rows = page.locator('.overviews > table tbody tr:visible');
     expect(await rows.count()).toBeLessThanOrEqual(25);
     expect(await page.locator('.overviews > table thead a').count()).toBe(8);
-    expect(await page.locator('.ranking tbody tr').count()).toBe(8);
+    expect(await page.locator('.ranking tbody tr:visible').count()).toBe(8);
     await page.locator('.toggle label').click();
     expect(await rows.count()).toBe(60);
   });

@@ -13,6 +13,7 @@ import { sumScoredTime } from '../harness/base/result/values.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { sum, unique } from '../harness/base/stats/arrays.ts';
 import { formatDuration } from '../harness/base/util/format-time.ts';
+import { convertHourlyRate, getRatePeriod, RATE_UNITS, type RateScale } from '../harness/base/util/rate.ts';
 import { roundUpDuration } from '../harness/base/util/units.ts';
 import { patterns } from '../harness/catalogue/patterns/index.ts';
 import { splitLabelIntoNameAndParams } from '../harness/judge/candidates/label.ts';
@@ -122,6 +123,21 @@ export function buildRepeatCommand(scenarios: readonly ScenarioResult[]): string
   return rerun && `${rerun.start} ${rerun.flags}`.trimEnd();
 }
 
+/** Formats one or several budgets per link-hour as a flag, as in `--budget "1/day per cluster"`. */
+export function formatBudgetFlag(budgets: number | readonly number[], scale: RateScale): string {
+  const { symbol } = RATE_UNITS[getRatePeriod(scale)];
+  const scope = typeof scale === 'string' ? '' : ' per cluster';
+  const rates = [budgets]
+    .flat()
+    .map((budget) => `${Number(convertHourlyRate(budget, scale).toPrecision(6))}/${symbol}${scope}`);
+  return `--budget ${quoteShellArgument(rates.join('|'))}`;
+}
+
+export function replaceBudgetFlag(command: string, flag: string): string {
+  if (!RERUN_COMMAND.test(command)) return command;
+  return [...withoutFlags(command, [/^--budget$/]), flag].join(' ');
+}
+
 /** Returns one command for all scenarios: its start, with their names and seed, and its remaining flags. */
 function combineRerunCommands(
   scenarios: readonly ScenarioResult[],
@@ -155,7 +171,7 @@ function withoutFlags(text: string, dropped: readonly RegExp[]): string[] {
  * configuration cannot be selected by its label, such as a detector from a user's file. All configurations
  * then run again.
  */
-function buildSubjectArguments(rows: readonly Row[], flags: string): string[] | undefined {
+export function buildSubjectArguments(rows: readonly Row[], flags: string): string[] | undefined {
   const isPattern = rows.some(({ traffic }) => Object.keys(traffic ?? {}).length > 0);
   const builtIns = isPattern ? patterns : detectors;
   const specs = rows.flatMap((row) => {

@@ -7,7 +7,6 @@ import { deriveFindings } from '../harness/judge/scoring/findings.ts';
 import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import { buildTradeoffData } from './charts/tradeoff/data.ts';
 import { describeFindings, formatRunHeadline } from './findings.ts';
-import { renderBudgetStatement } from './html/run/budget-selector.ts';
 import { buildRankedTables } from './sections/ranked-table.ts';
 
 /** `fixed 1s` is faster, but has 1.1 false positives per link-hour. */
@@ -45,10 +44,9 @@ test.each([
   expect(table!.rows.map(({ mark }) => mark)).toEqual(['winner', 'winner']);
 });
 
-test('the line and the rings show a tie', () => {
+test('the rings show a tie', () => {
   const group = groupScenarios(buildRun(EQUALLY_FAST).scenarios)[0]!;
-  expect(renderBudgetStatement(group).text).toContain(`Tied: <b class="chosen">${TIE}</b>.`);
-  const [tie] = buildTradeoffData(group, [1]).views;
+  const [tie] = buildTradeoffData(group).views;
   expect(tie!.choices).toEqual([
     { id: 'fixed timeout=1s', note: 'tied with fixed 2s' },
     { id: 'fixed timeout=2s' },
@@ -59,8 +57,10 @@ test('a faster configuration near the budget is undecided, and ties with nothing
   const run = buildRun(UNDECIDED);
   expect(formatRunHeadline(run)).toMatch(/^Fastest proven: fixed 2s .* fixed 1s is faster, but undecided\.$/);
   const group = groupScenarios(run.scenarios)[0]!;
-  expect(renderBudgetStatement(group).text).toContain('Faster, but undecided: fixed 1s.');
-  const choices = buildTradeoffData(group, [1, 10]).views.map((view) => view.choices.map(({ id }) => id));
+  const looser = groupScenarios([{ ...run.scenarios[0]!, budget: 10 }])[0]!;
+  const choices = buildTradeoffData(group, [group, looser]).views.map((view) =>
+    view.choices.map(({ id }) => id),
+  );
   expect(choices).toEqual([['fixed timeout=2s'], ['fixed timeout=1s']]);
 });
 

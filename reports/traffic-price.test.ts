@@ -46,7 +46,7 @@ test.each([
   expect(describeFindings(run)[0]!.more).toContain(`using ${rate} per ${per} ${qualifier}.`);
   const sweep = findIntervalSweeps(run.scenarios)[0]!;
   expect(describeSweepTrafficAxis(sweep).title).toBe(`traffic per ${per}, ${qualifier}`);
-  expect(buildHeartbeatIntervalPoints(sweep, 1).map(({ bytesPerSecond }) => bytesPerSecond)).toEqual(points);
+  expect(buildHeartbeatIntervalPoints(sweep).map(({ bytesPerSecond }) => bytesPerSecond)).toEqual(points);
 });
 
 test('totals use the transport of the headline', () => {

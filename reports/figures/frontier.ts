@@ -1,6 +1,5 @@
 /** The figure of detection time against traffic. */
 import type { ScenarioResult } from '../../harness/base/result.ts';
-import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { findIntervalSweeps } from '../../harness/judge/scoring/frontier.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import {
@@ -27,17 +26,14 @@ export function buildTrafficFrontierFigure(
     title: sweep.title ?? '',
     xTitle: 'Mean detection time',
     yTitle: capitalizeFirstLetter(describeSweepTrafficAxis(sweep).title),
-    data: buildHeartbeatIntervalPoints(sweep, resolveFalsePositiveBudget(sweep.main)),
+    data: buildHeartbeatIntervalPoints(sweep),
   }));
   if (frontiers.length > 0) return buildStandaloneFrontierChart(frontiers, width);
 
   const panels = groupScenarios(scenarios)
     .filter(hasDetectionTimes)
     .flatMap((group) => {
-      const data = buildTrafficTradeoffData(
-        group,
-        buildTradeoffData(group, [resolveFalsePositiveBudget(group)]),
-      );
+      const data = buildTrafficTradeoffData(group, buildTradeoffData(group));
       const xTitle = 'Mean detection time';
       const yTitle = capitalizeFirstLetter(describeTrafficAxis(group.configurations).title);
       return data ? [{ title: group.title ?? '', xTitle, yTitle, data }] : [];

@@ -4,7 +4,6 @@ import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { formatRateUnitName, type RateScale } from '../../harness/base/util/rate.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
-import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { noteCalculatedRatesInAxisTitle } from '../charts/tradeoff/calculated-line.ts';
 import { buildTradeoffData } from '../charts/tradeoff/data.ts';
 import type { TradeoffData, TradeoffPoint } from '../charts/tradeoff/model.ts';
@@ -65,9 +64,7 @@ function buildPanelData(
   axes: Axes,
   highlightedDetectors: readonly string[],
 ): TradeoffData {
-  const chart = group
-    ? buildTradeoffData(group, [resolveFalsePositiveBudget(group)])
-    : buildTraceData(configurations, rateUnit);
+  const chart = group ? buildTradeoffData(group) : buildTraceData(configurations, rateUnit);
   const configurationByLabel = new Map(
     configurations.map((configuration) => [configuration.label, configuration]),
   );

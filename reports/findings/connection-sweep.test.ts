@@ -93,7 +93,7 @@ test.each([
   const run = buildRun([SLOW, HASTY, STEADY], { budget });
   expect(run.findings[0]).toMatchObject({ candidates: [best], crashes: 20 });
   expect(describeFindings(run)[0]!.more).toContain('detected all 20 silent failures');
-  const { points, views } = buildTradeoffData(groupScenarios(run.scenarios)[0]!, [budget]);
+  const { points, views } = buildTradeoffData(groupScenarios(run.scenarios)[0]!);
   expect(points.map(({ x }) => x.value)).toEqual([7.75, 5.75, 6.75]);
   expect(views[0]!.choices.map(({ id }) => id)).toEqual([best]);
 });
@@ -175,6 +175,6 @@ test('a chart does not recommend a system whose measured rate exceeds the budget
     hasty,
     buildRow('steady', [1000, 1000], { observedTime: 60_000, perHour: { value: 0, low: 0, high: 180 } }),
   ]);
-  const { views } = buildTradeoffData(groupScenarios(scenarios)[0]!, [1]);
+  const { views } = buildTradeoffData(groupScenarios(scenarios)[0]!);
   expect(views[0]!.choices.map(({ id }) => id)).not.toContain('hasty');
 });

@@ -132,7 +132,7 @@ test.each([
 ] as const)('the chart says of a check with the level %s that the point %s', (level, reason) => {
   const checks = [check({ verdict: 'fail', level, row: SCENARIO.rows[0].label })];
   const [group] = groupScenarios(runOf([{ checks }]).scenarios);
-  expect(buildTradeoffData(group, [1]).points.map(({ flaw }) => flaw)).toEqual([reason, undefined]);
+  expect(buildTradeoffData(group).points.map(({ flaw }) => flaw)).toEqual([reason, undefined]);
 });
 
 describe('two link-minutes', () => {

@@ -18,7 +18,7 @@ export async function renderSectionsPage({ title, subject, facts, sections }: Re
   );
   return html`<header><b>flatline</b>${subject !== undefined && html`<span>${subject}</span>`}</header>
 <main class="sections">
-<h1${title.length > MAX_LARGE_HEADLINE_CHARS && html` class="long"`}>${renderWithUnbrokenNames(title)}</h1>
+${renderHeadline(title)}
 ${links.length > 1 && html`<nav aria-label="Sections">${links}</nav>`}
 ${await Promise.all(sections.map(renderSection))}
 ${facts.length > 0 && html`<footer><h2>About this report</h2>${renderFactList(facts)}</footer>`}
@@ -27,6 +27,23 @@ ${facts.length > 0 && html`<footer><h2>About this report</h2>${renderFactList(fa
 
 /** Headlines with more characters than this are set in a smaller font. */
 export const MAX_LARGE_HEADLINE_CHARS = 80;
+
+export function renderHeadline(headline: string): Html {
+  return html`<h1${headline.length > MAX_LARGE_HEADLINE_CHARS && html` class="long"`}>${renderWithUnbrokenNames(headline)}</h1>`;
+}
+
+export function renderCommand(command: string | undefined): Html {
+  return html`${command !== undefined && html`<p class="command">${renderCopyableCode(command)}</p>`}`;
+}
+
+/**
+ * Renders a setting or a command, to which the page's script adds a button that copies it. A line can break
+ * after a comma, so that it need not break inside a value.
+ */
+export function renderCopyableCode(text: string): Html {
+  const parts = text.split(/(?<=,)(?=[a-z]\w*=)/i);
+  return html`<code class="copy">${parts.map((part, i) => html`${i > 0 && html`<wbr>`}${part}`)}</code>`;
+}
 
 /**
  * Wraps hyphenated names such as `lease-duration` and `--jobs` in spans, so that browsers do not break lines
@@ -68,7 +85,7 @@ async function renderBlock(block: ReportBlock, level: 3 | 4): Promise<Html> {
     case 'table':
       return renderHtmlTable(block, level);
     case 'code':
-      return html`<pre class="scroll" tabindex="0">${block.lines.map(
+      return html`<pre class="scroll${!block.redraw && ' copy'}" tabindex="0">${block.lines.map(
         ({ text, change }) => html`<span${change && html` class="${change}"`}>${text}
 </span>`,
       )}</pre>`;
@@ -139,12 +156,12 @@ function renderCell(cell: TableCell): Html {
     html`<i class="symbol" aria-hidden="true" style="color:var(--${symbol.colour})" data-glyph="${symbol.glyph}"></i>`;
   const text = html`${glyph}${renderCellText(cell)}${mark !== undefined && ` ${mark}`}`;
   if (bar !== undefined) return html`<strong>${text}</strong>`;
-  return html`${text}${small && html` <small>${small}</small>`}${detail !== undefined && html` <small class="detail">${detail}</small>`}`;
+  return html`${text}${small && html` <small>${small}</small>`}${detail !== undefined && html` <small class="detail">${renderCopyableCode(detail)}</small>`}`;
 }
 
 function renderCellText({ text, verdict, best, link: targetId, code }: TableCell): Html {
   if (targetId !== undefined) return renderLink(targetId, text);
-  if (code) return html`<code>${text}</code>`;
+  if (code) return renderCopyableCode(text);
   if (verdict) return html`<strong class="${verdict}">${text}</strong>`;
   return best ? html`<strong>${text}</strong>` : html`${text}`;
 }

@@ -7,10 +7,11 @@ import { verdictPageCss } from '../programs/html/verdicts/style.ts';
 import { isVerdictRun } from '../run-kind.ts';
 import { renderSectionsPage } from './blocks.ts';
 import { renderHtmlDocument } from './document.ts';
-import { buildFittedBudgetVisibilityCss } from './run/fitted-budget-switch.ts';
+import { buildBudgetVisibilityCss } from './run/budget.ts';
 import { formatRunPageTitle, renderRunPage } from './run/index.ts';
 import { buildIntervalVisibilityCss } from './run/interval-switch.ts';
 import { clusterSizeInputScript } from './run/overhead/nodes.ts';
+import { createRunPage } from './run/page.ts';
 import { runPageCss } from './run/style.ts';
 
 export default defineReporter<unknown>({
@@ -26,12 +27,13 @@ async function renderPage(report: Report): Promise<string> {
   const title = formatRunPageTitle(result);
   if (isVerdictRun(result))
     return renderHtmlDocument(title, await renderVerdictPage(report), failuresCss + verdictPageCss);
+  const run = createRunPage(result);
   const css =
     runPageCss +
     buildIntervalVisibilityCss(result) +
-    buildFittedBudgetVisibilityCss(result) +
+    buildBudgetVisibilityCss(run) +
     (result.failures ? failuresCss : '');
-  return renderHtmlDocument(title, await renderRunPage(report), css, clusterSizeInputScript);
+  return renderHtmlDocument(title, await renderRunPage(run, report), css, clusterSizeInputScript);
 }
 
 /** Returns true for the report of a run, which has a dedicated page. Other reports use the generic layout. */

@@ -1,25 +1,62 @@
 /**
  * The source of the browser script that every report page embeds. The script highlights the configuration
- * that the reader selects, expands the collapsed target of a link, and adds tooltips to table cells. Pages
- * also work without JavaScript.
+ * that the reader selects, expands the collapsed target of a link, and adds copy buttons and tooltips.
+ * Pages also work without JavaScript.
  */
 export const sharedPageScript = `(() => {
   const select = document.querySelector('#today select');
   const answer = document.querySelector('#today [role=status]');
 
+  const COPY_ICON = 'M6 6h9v9H6zM3 12V3h9';
+  const DONE_ICON = 'M3 10l4 4 8-10';
+  const announcer = Object.assign(document.createElement('p'), { className: 'hidden', ariaLive: 'polite' });
+  document.querySelector('main')?.append(announcer);
+
+  // the clipboard needs a secure origin, so elsewhere the text is selected for the reader to copy
+  const copy = async (code, text, button) => {
+    try {
+      await navigator.clipboard.writeText(text);
+    } catch {
+      getSelection().selectAllChildren(code);
+      return;
+    }
+    const icon = button.querySelector('path');
+    icon.setAttribute('d', DONE_ICON);
+    announcer.textContent = 'Copied ' + text;
+    button.onblur = () => icon.setAttribute('d', COPY_ICON);
+  };
+
+  const addCopyButtons = (root) => {
+    for (const code of root.querySelectorAll('.copy')) {
+      const text = [...code.childNodes].filter((line) => line.className !== 'removed').map((line) => line.textContent).join('').trimEnd();
+      const button = Object.assign(document.createElement('button'), { type: 'button', className: 'copier', title: 'Copy', ariaLabel: 'Copy ' + text });
+      button.innerHTML = '<svg viewBox="0 0 18 18" aria-hidden="true"><path d="' + COPY_ICON + '"/></svg>';
+      button.addEventListener('click', () => copy(code, text, button));
+      code.after(button);
+    }
+  };
+  addCopyButtons(document);
+
+  const showAdvice = () => {
+    const advice = [...document.querySelectorAll('template')].find(({ dataset }) => dataset.choice === select.value);
+    answer.replaceChildren(...(advice ? [advice.content.cloneNode(true)] : []));
+    addCopyButtons(answer);
+    markSetting();
+  };
+
   const markSetting = () => {
     for (const old of document.querySelectorAll('.today')) old.classList.remove('today');
     for (const old of document.querySelectorAll('.today-mark')) old.remove();
-    const marks = [...document.querySelectorAll('[data-setting]')].filter((mark) => mark.dataset.setting === select.value);
-    const advice = marks.find((mark) => mark.localName === 'template');
-    answer.replaceChildren(...(advice ? [advice.content.cloneNode(true)] : []));
-    if (!advice) return;
+    // a fitted detector has another label at each budget and interval
+    const fitted = [...answer.querySelectorAll('[data-setting]')].map((advice) => advice.dataset.setting);
+    const labels = fitted.length > 0 ? fitted : [select.value];
+    const marks = [...document.querySelectorAll('[data-setting]')].filter((mark) => labels.includes(mark.dataset.setting) && !answer.contains(mark));
     for (const mark of marks) {
       mark.classList.add('today');
       if (mark.localName === 'path') ringPoint(mark);
     }
     for (const head of document.querySelectorAll('details tbody th'))
-      if (head.textContent === select.value) head.parentNode.classList.add('today');
+      if (labels.includes(head.textContent)) head.parentNode.classList.add('today');
   };
 
   // a ring, and beside it a word that covers no label
@@ -50,7 +87,7 @@ export const sharedPageScript = `(() => {
     if (select && hash.startsWith('today=')) {
       const option = [...select.options].find(({ text }) => text === hash.slice(6));
       if (option) select.value = option.value;
-      markSetting();
+      showAdvice();
       return;
     }
     const target = document.getElementById(hash);
@@ -61,7 +98,7 @@ export const sharedPageScript = `(() => {
   if (select) {
     select.closest('#today').hidden = false;
     select.addEventListener('change', () => {
-      markSetting();
+      showAdvice();
       const name = select.value && encodeURIComponent(select.selectedOptions[0].text);
       history.replaceState(null, '', name ? '#today=' + name : location.pathname + location.search);
     });

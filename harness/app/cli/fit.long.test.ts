@@ -169,12 +169,13 @@ test('several budgets get the settings and winners of separate fits, from one re
   await flatline(['report', 'out/latest', '--reporter', 'html'], { cwd });
   const page = readFileSync(join(cwd, 'out/latest/report.html'), 'utf8');
   const rankings = [
-    ...page.matchAll(/<div data-fitted="0\.(\d)">(?:(?!data-fitted).)*?(fixed:timeout=\d+ms)/gs),
+    ...page.matchAll(/<div class="per-budget b(\d)">(?:(?!per-budget).)*?(fixed:timeout=\d+ms)/gs),
   ];
-  const byButton = [loose, both].map(({ settings }, index) => [`${index}`, settings[0].argument]);
-  // Both the chart and the ranked table follow the buttons.
-  expect(rankings.map(([, index, argument]) => [index, argument])).toEqual([...byButton, ...byButton]);
-  expect(page).toMatch(/id="fitted:0\.0">1,?000\/h.*id="fitted:0\.1" checked>30\/h/);
+  // The chart, the ranked table and the advice follow the buttons.
+  expect(new Set(rankings.map(([, index, argument]) => `${index} ${argument}`))).toEqual(
+    new Set([`1 ${both.settings[0].argument}`, `0 ${loose.settings[0].argument}`]),
+  );
+  expect(page).toMatch(/id="budget:0">1,?000\/h.*id="budget:1" checked>30\/h/);
 
   const unfitted = await runIn(cwd, ['lossy-link', '--simulate', '--budget', '1000/h|30/h']);
   expect([unfitted.exitCode, unfitted.stderr]).toEqual([64, expect.stringContaining('add --fit')]);

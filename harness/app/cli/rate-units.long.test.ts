@@ -51,7 +51,7 @@ test('a budget per day gives rates per day, and stored rates stay per hour', asy
   expect(perHour).toBeCloseTo(0.855, 0);
   expect(stdout).toContain(` ${Math.round(24 * perHour)} (`);
 
-  const chart = buildTradeoffData(groupScenarios(scenarios)[0], [2 / 24]);
+  const chart = buildTradeoffData(groupScenarios(scenarios)[0]);
   expect([chart.points[0].y.value, chart.views[0].budget]).toEqual([24 * perHour, 2]);
 
   await cli('report', 'out/latest', '--figure', 'tradeoff', '-o', 'figure.svg');

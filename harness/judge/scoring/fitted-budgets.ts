@@ -12,14 +12,18 @@ export const listGroupsByFittedBudget: (group: ScenarioGroup) => readonly Scenar
     const others = group.scenarios[0]!.fit?.otherBudgets ?? [];
     if (others.length === 0) return [];
     const looser = others.map((_, index) => ({
-      ...groupScenarios(group.scenarios.map((scenario) => moveToBudget(scenario, index)))[0]!,
+      ...groupScenarios(group.scenarios.map((scenario) => moveToFittedBudget(scenario, index)))[0]!,
       title: group.title,
     }));
     return [...looser.toReversed(), group];
   },
 );
 
-function moveToBudget({ fit, curves: _, ...scenario }: ScenarioResult, index: number): ScenarioResult {
+/** Returns a scenario with only the rows that were fitted to one of its `otherBudgets`. */
+export function moveToFittedBudget(
+  { fit, curves: _, ...scenario }: ScenarioResult,
+  index: number,
+): ScenarioResult {
   const { otherBudgets, ...shared } = fit!;
   const { rateUnit, ...own } = otherBudgets![index]!;
   const labels = own.settings.flatMap(({ label, defaultsLabel }) => [label, defaultsLabel]);

@@ -91,8 +91,10 @@ const LEADER_LENGTHS_PX = [10, 16, 24, 38, 52, 68, 84, 104];
  * The penalty for a label position that crosses a line. It equals the penalty for moving the label about this
  * many pixels away from its point.
  */
-const CROSSING_COST = 60;
+const CROSSING_COST = 100;
 const LATER_ANCHOR_COST = 3;
+/** Over half the distance between the sampled points of a line, so that no label slips between two. */
+const MIN_LINE_DISTANCE_PX = 3.5;
 
 interface Placement {
   readonly box: BoundingBox;
@@ -148,6 +150,29 @@ export class CalloutPlacer {
    * an empty array if there is no room.
    */
   place(callout: CalloutRequest): ChartMark[] {
+    const best = this.#findPlacement(callout);
+    return best ? this.#occupy(callout.lines, best) : [];
+  }
+
+  /**
+   * Places the first version of a label that crosses no line. If all do, places the last that has room.
+   * @param versions from the longest to the shortest
+   */
+  placeClearest(
+    versions: readonly (readonly StyledTextLine[])[],
+    callout: Omit<CalloutRequest, 'lines'>,
+  ): ChartMark[] {
+    let fallback: { lines: readonly StyledTextLine[]; placement: Placement } | undefined;
+    for (const lines of versions) {
+      const placement = this.#findPlacement({ ...callout, lines });
+      if (!placement) continue;
+      if (!this.#crossesLine(placement.box)) return this.#occupy(lines, placement);
+      fallback = { lines, placement };
+    }
+    return fallback ? this.#occupy(fallback.lines, fallback.placement) : [];
+  }
+
+  #findPlacement(callout: CalloutRequest): Placement | undefined {
     let best: Placement | undefined;
     for (const candidate of listPlacements(callout, this.#area)) {
       if (best && candidate.cost >= best.cost) break;
@@ -158,9 +183,12 @@ export class CalloutPlacer {
       const cost = candidate.cost + (isCrossing ? CROSSING_COST : 0);
       if (!best || cost < best.cost) best = { ...candidate, cost };
     }
-    if (!best) return [];
+    return best;
+  }
+
+  #occupy(lines: readonly StyledTextLine[], best: Placement): ChartMark[] {
     this.#labels.push(best.box);
-    const marks = buildTextMarks(callout.lines, best.box, best.align);
+    const marks = buildTextMarks(lines, best.box, best.align);
     if (!best.leader) return marks;
     this.#leaderPoints.push(...samplePolyline(best.leader));
     const style = { type: 'rule', color: themeColour('muted'), strokeWidth: 0.75 };
@@ -179,7 +207,7 @@ export class CalloutPlacer {
   }
 
   #crossesLine(box: BoundingBox): boolean {
-    return this.#linePoints.some((point) => distanceToBox(box, point) < 2);
+    return this.#linePoints.some((point) => distanceToBox(box, point) < MIN_LINE_DISTANCE_PX);
   }
 
   /**

@@ -6,7 +6,6 @@ import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../../harness/dev/testi
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
 import { formatRunHeadline } from '../../findings.ts';
-import { renderBudgetStatement } from '../../html/run/budget-selector.ts';
 import { buildTradeoffData } from './data.ts';
 
 const HOURS = 8;
@@ -36,31 +35,26 @@ function shown(falsePositivesOfFaster: number) {
   const group = groupScenarios(run.scenarios)[0]!;
   return {
     headline: formatRunHeadline({ ...run, findings: deriveFindings(run) }),
-    view: buildTradeoffData(group, [1]).views[0]!,
-    statement: renderBudgetStatement(group).text,
+    view: buildTradeoffData(group).views[0]!,
   };
 }
 
-test('headline, ring and page are undecided while a faster configuration may be within the budget', () => {
-  const { headline, view, statement } = shown(8);
+test('headline and ring are undecided while a faster configuration may be within the budget', () => {
+  const { headline, view } = shown(8);
   expect(headline).toMatch(/^No winner yet/);
   expect(view).toMatchObject({
     isUndecided: true,
     choices: [{ id: 'fixed timeout=900ms', note: 'undecided' }],
     highlighted: [],
   });
-  expect(statement).toContain(
-    'too short to decide:</b> fixed 900ms is within budget, but a longer run may prefer fixed 500ms.',
-  );
 });
 
-test('headline, ring and page name the best once the faster configuration exceeds the budget', () => {
-  const { headline, view, statement } = shown(40);
+test('headline and ring name the best once the faster configuration exceeds the budget', () => {
+  const { headline, view } = shown(40);
   expect(headline).toMatch(/^Best: fixed 900ms/);
   expect(view).toMatchObject({
     isUndecided: false,
     choices: [{ id: 'fixed timeout=900ms' }],
     highlighted: ['fixed'],
   });
-  expect(statement).toContain('Fastest within budget: <b class="chosen">fixed 900ms</b>');
 });

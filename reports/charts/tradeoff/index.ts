@@ -4,7 +4,6 @@
  */
 
 import { formatRateUnitName } from '../../../harness/base/util/rate.ts';
-import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
 import { DEFAULT_CHART_WIDTH_PX } from '../theme.ts';
 import { noteCalculatedRatesInAxisTitle } from './calculated-line.ts';
@@ -20,7 +19,7 @@ export function buildTradeoffChart(groups: readonly ScenarioGroup[]): object | u
     title: group.title ?? '',
     xTitle: 'Mean detection time',
     yTitle: `False positives per ${formatRateUnitName(group.rateUnit)}`,
-    data: buildTradeoffData(group, [resolveFalsePositiveBudget(group)]),
+    data: buildTradeoffData(group),
   }));
   return panels.length > 0
     ? buildStandaloneTradeoffChart(panels.map(noteCalculatedRatesInAxisTitle), DEFAULT_CHART_WIDTH_PX)

@@ -154,14 +154,16 @@ function toDataRows(
   frame: PlotFrame,
 ): object[] {
   const corners = at.map((pixel) => pixelToAxisValues(frame, pixel));
-  if (style.type === 'line') return corners.map((corner, order) => ({ ...corner, line: index, order }));
+  const tooltip = id !== undefined && { id, description: `${id}${ID_DESCRIPTION_SEPARATOR}${description}` };
+  if (style.type === 'line')
+    return corners.map((corner, order) => ({ ...corner, ...tooltip, line: index, order }));
   const [first, second] = corners;
   return [
     {
       ...first,
       ...(second && { x2: second.x, y2: second.y }),
       ...(text !== undefined && { text }),
-      ...(id !== undefined && { id, description: `${id}${ID_DESCRIPTION_SEPARATOR}${description}` }),
+      ...tooltip,
     },
   ];
 }

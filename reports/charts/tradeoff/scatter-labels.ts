@@ -81,11 +81,12 @@ function labelChoice(point: PositionedTradeoffPoint, scene: ScatterDrawingContex
   const { note } = view.choices.find(({ id }) => id === point.id)!;
   const values =
     point.values && (point.beyond ? `: ${point.values.x}, ${point.values.y}` : `: ${point.values.x}`);
-  const lines = [
-    ...wrap(point.name + (values ?? ''), { ink, size: 13, isBold: true }, scene),
-    ...(note === undefined ? [] : wrap(note, { ink, size: 12 }, scene)),
-  ];
-  return placer.place({ lines, anchors: [point.at], gap: ringRadius + 3, isEssential: true });
+  const notes = note === undefined ? [] : wrap(note, { ink, size: 12 }, scene);
+  const versions = [point.name + (values ?? ''), point.name].map((text) => [
+    ...wrap(text, { ink, size: 13, isBold: true }, scene),
+    ...notes,
+  ]);
+  return placer.placeClearest(versions, { anchors: [point.at], gap: ringRadius + 3, isEssential: true });
 }
 
 function placeBudgetCaption({ view, frame, placer, isSmall }: ScatterDrawingContext): ChartMark[] {
@@ -110,7 +111,8 @@ function labelPinnedPoint(point: PositionedTradeoffPoint, scene: ScatterDrawingC
       ? wrapLabelText(parts.join(' '), style, scene.frame.width - 24)
       : parts.flatMap((text) => wrap(text, style, scene));
   const preferredSide = beyond!.x > 0 ? 'left' : 'right';
-  return scene.placer.place({ lines, anchors: [at], gap: 10, isEssential: true, preferredSide });
+  const versions = [lines, wrap(name, style, scene)];
+  return scene.placer.placeClearest(versions, { anchors: [at], gap: 10, isEssential: true, preferredSide });
 }
 
 /** Lines that are never further apart than this look like one. */

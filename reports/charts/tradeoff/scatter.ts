@@ -4,6 +4,7 @@ import { themeColour } from '../theme.ts';
 import { CalloutPlacer } from './callouts.ts';
 import { type ChartCurve, type PositionedTradeoffPoint, positionCurves } from './curves.ts';
 import { type PlotFrame, toPixelPosition } from './frame.ts';
+import { buildHoverTargets } from './hover.ts';
 import { buildArrowheadStyle, buildRuledOutSymbolStyle, buildSymbolStyle } from './looks.ts';
 import { type ChartMark, createHighlightRingMark, createShadedRectMark, marksToVegaLayers } from './marks.ts';
 import type { TradeoffData } from './model.ts';
@@ -111,17 +112,6 @@ function drawBand({ curves, chosen: [first], frame }: ScatterDrawingContext): Ch
   return at.length > 0 ? [{ role: 'band', style, at }] : [];
 }
 
-/** Tooltips along a curve are at least this far apart. */
-const HOVER_SPACING_PX = 12;
-const HOVER_STYLE = {
-  type: 'point',
-  shape: 'square',
-  size: 220,
-  fill: 'transparent',
-  stroke: null,
-  opacity: 1,
-};
-
 function drawLine(
   curve: ChartCurve,
   { view, frame, placer, isSmall, hasTooltips }: ScatterDrawingContext,
@@ -138,23 +128,11 @@ function drawLine(
   };
   const dotted = { ...style, strokeDash: [0.1, 2 * style.strokeWidth], strokeCap: 'round' };
   for (const path of paths) placer.avoidLine(path);
-  const settings = (hasTooltips && measured ? measured : [])
-    .filter(({ description }) => description !== undefined)
-    .map(({ x, y, description }) => ({ at: toPixelPosition(frame, x, y.value), description }))
-    .filter(({ at }) => at.x >= 0 && at.x <= frame.width && at.y >= frame.pinRow && at.y <= frame.height);
   return [
     ...paths.map(
       (at): ChartMark => ({ role: 'curve', style: calculatedPaths.includes(at) ? dotted : style, at }),
     ),
-    ...dropCrowdedItems(settings, HOVER_SPACING_PX).map(
-      ({ at, description }): ChartMark => ({
-        role: 'hover',
-        style: HOVER_STYLE,
-        at: [at],
-        id: '',
-        description,
-      }),
-    ),
+    ...(hasTooltips && measured ? buildHoverTargets(measured, frame) : []),
   ];
 }
 

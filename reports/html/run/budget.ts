@@ -2,21 +2,25 @@
  * Lets readers switch between false-positive budgets without JavaScript. Content that depends on the budget
  * is rendered once per budget, and CSS shows the version whose radio button is checked.
  */
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
+import { formatBudgetFlag } from '../../next-run.ts';
+import { formatFalsePositiveBudget } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
+import type { RunPage, RunPageContext } from './page.ts';
 
-/**
- * The false-positive budgets that the reader can select, as multiples of the run's budget. The radio buttons
- * select a factor instead of a rate, because projects may have different budgets.
- */
-export const SELECTABLE_BUDGET_FACTORS = [100, 10, 1, 0.1] as const;
-/** The position of the run's own budget (factor 1) in `SELECTABLE_BUDGET_FACTORS`. */
-export const DEFAULT_BUDGET_INDEX: number = SELECTABLE_BUDGET_FACTORS.indexOf(1);
-
-/** Returns the selectable budgets in false positives per link-hour, in the order of the radio buttons. */
-export function listSelectableBudgets(runBudget: number): number[] {
-  return SELECTABLE_BUDGET_FACTORS.map((factor) =>
-    factor === 1 ? runBudget : Number((factor * runBudget).toPrecision(12)),
+export function renderBudgetSwitch({ budgets, budgetUnit, own }: RunPage): Html {
+  if (budgets.length === 1) return explainSingleFit(own);
+  const buttons = budgets.map(
+    ({ label, page }, index) =>
+      html`<label><input type="radio" name="budget" id="budget:${index}"${page === own && html` checked`}>${label}</label>`,
   );
+  return html`<div role="radiogroup" aria-label="Budget, ${budgetUnit}"><b>Budget</b><span class="buttons">${buttons}</span><span class="unit">${budgetUnit}</span></div>`;
+}
+
+function explainSingleFit({ groups: [group] }: RunPageContext): Html {
+  const budget = resolveFalsePositiveBudget(group!);
+  const flag = formatBudgetFlag([10 * budget, budget], group!.rateUnit);
+  return html`<p><b>Budget</b> ${formatFalsePositiveBudget(budget, group!.rateUnit)}. <span class="unit">The settings are fitted to it. For a choice of budgets, use <code>${flag}</code>.</span></p>`;
 }
 
 /** Returns the CSS classes that make an element visible only while one of the given budgets is selected. */
@@ -26,37 +30,48 @@ export function budgetVisibilityClasses(...indexes: readonly number[]): string {
 
 /** Renders one element per selectable budget. Budgets with identical content share an element. */
 export function renderForEachBudget(
-  tag: 'span' | 'div' | 'p' | 'tbody',
-  runBudget: number,
-  render: (budget: number, index: number) => Html,
+  run: RunPage,
+  render: (page: RunPageContext) => Html,
+  tag: 'div' | 'span' | 'tbody' = 'div',
 ): Html {
-  const versions = listSelectableBudgets(runBudget).map((budget, index) => ({
-    index,
-    content: render(budget, index),
-  }));
-  const distinct = [...Map.groupBy(versions, ({ content }) => content.text).values()];
-  return html`${distinct.map((duplicates) => {
-    const classes = budgetVisibilityClasses(...duplicates.map(({ index }) => index));
-    return html`<${tag} class="${classes}">${duplicates[0]!.content}</${tag}>`;
+  return joinBudgetVersions(
+    run,
+    run.budgets.map(({ page }) => render(page)),
+    tag,
+  );
+}
+
+export async function renderForEachBudgetAsync(
+  run: RunPage,
+  render: (page: RunPageContext) => Promise<Html>,
+): Promise<Html> {
+  return joinBudgetVersions(run, await Promise.all(run.budgets.map(({ page }) => render(page))), 'div');
+}
+
+/** The run's own budget comes first, for readers of the file that ignore its styles. */
+function joinBudgetVersions(run: RunPage, contents: readonly Html[], tag: string): Html {
+  const order = new Set([findOwnIndex(run), ...contents.keys()]);
+  const versions = [...Map.groupBy(order, (index) => contents[index]!.text).values()];
+  if (versions.length === 1 && tag !== 'tbody') return contents[0]!;
+  return html`${versions.map((indexes) => {
+    const content = contents[indexes[0]!]!;
+    return (
+      content.text !== '' && html`<${tag} class="${budgetVisibilityClasses(...indexes)}">${content}</${tag}>`
+    );
   })}`;
 }
 
-export function budgetRadioId(index: number): string {
-  return `budget:${index}`;
+function findOwnIndex({ budgets, own }: RunPage): number {
+  return budgets.findIndex(({ page }) => page === own);
 }
 
-const otherIndexes = [...SELECTABLE_BUDGET_FACTORS.keys()].filter((index) => index !== DEFAULT_BUDGET_INDEX);
-
-function checkedBudgetSelector(index: number): string {
-  return `main:has([id="${budgetRadioId(index)}"]:checked)`;
-}
-
-/**
- * Hides the content of unselected budgets. Pages without the radio buttons, and browsers without `:has()`,
- * show the run's own budget.
- */
-export const budgetVisibilityCss: string = `
-${otherIndexes.map((index) => `${checkedBudgetSelector(index)} .per-budget:not(.b${index})`).join()}{display:none!important}
-main:not(:has(.budget .other:checked)) .per-budget:not(.b${DEFAULT_BUDGET_INDEX}){display:none!important}
-@supports not selector(:has(a)){.per-budget:not(.b${DEFAULT_BUDGET_INDEX}),.budget{display:none!important}}
+/** Hides the content of unselected budgets. Browsers without `:has()` show the run's own budget. */
+export function buildBudgetVisibilityCss(run: RunPage): string {
+  const hidden = run.budgets.map(
+    (_, index) => `main:has([id="budget:${index}"]:checked) .per-budget:not(.b${index})`,
+  );
+  return `
+${hidden.join()}{display:none!important}
+@supports not selector(:has(a)){.per-budget:not(.b${findOwnIndex(run)}),.switches{display:none!important}}
 `;
+}

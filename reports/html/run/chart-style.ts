@@ -5,23 +5,21 @@ main:has(.charts) h1{font-size:clamp(20px,2.1vw,25px);line-height:1.18;max-width
 main:has(.charts) h1.long{font-size:clamp(18px,1.9vw,22px)}
 main:has(.charts) .lead{font-size:15px;line-height:1.4;margin-top:4px;max-width:none}
 main:has(.charts) .stats{margin-top:18px}main:has(.charts) .passed{margin-top:8px}main:has(.charts) .checks{padding-top:28px}
-main:has(.charts) .answer>pre{margin-top:8px;padding:5px 0}
+.choice .title{margin-top:10px;font-size:18px;line-height:1.25;font-weight:650;overflow-wrap:anywhere}.choice .aside{margin-top:4px}
 .conditions{margin-top:8px;max-width:none;font-size:14px;line-height:1.4;color:var(--soft);overflow-wrap:anywhere}
 .answer+.charts,.passed+.charts{padding-top:8px}.checks+.charts,.ranking~.charts{padding-top:40px}
 `;
 
-const budgetSelectorCss = `
-.budget{display:flex;flex-wrap:wrap;align-items:center;gap:6px 24px;font-size:14px}
-.budget>div{display:flex;flex-wrap:wrap;align-items:center;gap:4px 10px}.budget .unit{color:var(--soft);font-size:13px}
-section>[data-interval]>:where(h3:not(.group),pre){margin-top:24px}section>[data-interval]>p{margin-top:8px}
-.budget>[data-interval]{flex:1 1 20em}
+const switchesCss = `
+.switches{display:flex;flex-wrap:wrap;align-items:center;gap:6px 24px;font-size:14px}.answer>.switches{padding-top:10px}
+.switches>div{display:flex;flex-wrap:wrap;align-items:center;gap:4px 10px}.switches .unit{color:var(--soft);font-size:13px}
+:is(section,.per-budget)>[data-interval]>:where(h3:not(.group),pre),.ranking>.per-budget>h3:not(.group){margin-top:24px}
+section>[data-interval]>p,.ranking .per-budget>p,.ranking [data-interval]>p{margin-top:8px}
 .buttons{display:inline-flex;flex-wrap:wrap;border:1px solid var(--mute);border-radius:6px;overflow:hidden}
 .buttons label{position:relative;padding:3px 13px;cursor:pointer}.buttons label+label{border-left:1px solid var(--line)}
 .buttons input{position:absolute;inset:0;width:100%;height:100%;margin:0;opacity:0;cursor:pointer}
 .buttons label:has(:checked){background:var(--text);color:var(--paper)}
 .buttons:has(:focus-visible){outline:2px solid var(--go);outline-offset:2px}
-.budget-choice{font-size:14px;overflow-wrap:anywhere}.budget .budget-choice{flex:1 1 26em;line-height:1.25;display:flex;align-items:center}
-.budget-choice .chosen{color:var(--go)}
 `;
 
 const chartRowCss = `
@@ -31,7 +29,8 @@ const chartRowCss = `
 .y-title,.x-title,.chart-key{font-size:12px;color:var(--soft)}.y-title{margin-top:6px}
 .chart-key{display:flow-root}.chart-key>span{display:inline-block;margin-right:16px}.chart-key>.x-title{float:right;margin:0 0 0 16px}
 .legend{margin:2px 0 4px;overflow-wrap:anywhere}.legend>span{margin-right:12px}
-.charts .chart svg{width:100%;overflow:visible}.charts .chart path:has(title){pointer-events:all}
+.charts .chart svg{width:100%;overflow:visible}
+.charts .chart svg *{pointer-events:none}.charts .chart path:has(title){pointer-events:stroke}.charts .chart [data-setting]:has(title){pointer-events:all}
 .charts .chart text{paint-order:stroke;stroke:var(--paper);stroke-opacity:.8;stroke-width:3px;stroke-linejoin:round}
 .charts .phone,.alone .main{display:none}
 .charts .today-mark circle{stroke:var(--text);stroke-width:2.5}.charts .today-mark text{fill:var(--text);font-size:12px;font-weight:700}
@@ -58,7 +57,7 @@ const smallScreenCss = `
 
 export const chartCss: string = [
   headlineCss,
-  budgetSelectorCss,
+  switchesCss,
   chartRowCss,
   scenarioPanelsCss,
   smallScreenCss,

@@ -124,26 +124,24 @@ describeInChromium((openPage) => {
     );
   });
 
-  test('arrow keys switch the budget without JavaScript, and the headline stays', async () => {
+  test('arrow keys switch the budget without JavaScript, and the headline follows', async () => {
     const { page } = await openPage(await pageOf('sweep'), 'light', { scripts: false });
-    const headline = await page.locator('h1').innerText();
-    const statement = page.locator('.budget .budget-choice:visible');
+    const statement = page.locator('h1:visible');
     const budgetLabel = page.locator('.chart-row text:visible', { hasText: /^budget/ });
     // The focus scrolls the page, so it comes before the measurement.
     await page.getByRole('radio', { name: '10', exact: true }).focus();
     const before = (await budgetLabel.boundingBox())!.y;
-    expect(await statement.innerText()).toContain('Fastest within budget: fixed 680ms');
+    expect(await statement.innerText()).toContain(': fixed 680ms');
 
     await page.keyboard.press('ArrowRight');
-    expect(await statement.innerText()).toContain('too short to decide');
+    expect(await statement.innerText()).toContain('too short');
     expect((await budgetLabel.boundingBox())!.y).toBeGreaterThan(before);
     expect(await labelsOf(page, 1)).toContain('undecided');
 
     await page.getByRole('radio', { name: '1,000' }).check();
-    expect(await statement.innerText()).toContain('Fastest within budget: fixed 280ms');
+    expect(await statement.innerText()).toContain(': fixed 280ms');
     expect(await labelsOf(page, 0)).toContainEqual(expect.stringMatching(/^fixed 280ms: /));
     expect(await labelsOf(page, 1)).not.toContain('fixed 680ms');
-    expect(await page.locator('h1').innerText()).toBe(headline);
   });
 
   test('failed checks come before the chart, which says why points are ruled out', async () => {
@@ -174,6 +172,20 @@ describeInChromium((openPage) => {
     const point = (await chart.locator('[data-setting="phi threshold=3"]').boundingBox())!;
     expect(ring.x + ring.width / 2).toBeCloseTo(point.x + point.width / 2, 0);
     expect(ring.y + ring.height / 2).toBeCloseTo(point.y + point.height / 2, 0);
+  });
+
+  test('every spot of a curve has the tooltip of a setting', async () => {
+    const { page } = await openPage(await pageOf('one'));
+    await page.setViewportSize({ width: 1280, height: 900 });
+    const tooltips = await page.evaluate<(string | null)[]>(`(() => {
+      const curve = [...document.querySelectorAll('.alone .full path[stroke-linejoin]')].find((path) => path.checkVisibility());
+      return Array.from({ length: 99 }, (_, i) => {
+        const { x, y } = curve.getPointAtLength((curve.getTotalLength() * (i + 1)) / 100).matrixTransform(curve.getScreenCTM());
+        return document.elementFromPoint(x, y).querySelector(':scope > title')?.textContent ?? null;
+      });
+    })()`);
+    expect(tooltips).not.toContain(null);
+    expect(new Set(tooltips).size).toBeGreaterThan(5);
   });
 
   test('a tooltip that the page writes once appears in every table', async () => {

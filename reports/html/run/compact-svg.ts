@@ -26,14 +26,22 @@ interface SvgElement {
 export function compactSvg(svg: string): string {
   const viewBox = /viewBox="[^"]*"/.exec(svg)![0];
   const origin = /<g fill="none"[^>]*( transform="[^"]*")/.exec(svg)![1];
-  const groups = [...svg.matchAll(MARK_GROUP)].map((match) => {
+  const marks = [...svg.matchAll(MARK_GROUP)].map((match) => {
     const [, classes = '', content = ''] = match;
     // Only the SVG groups of axes have their own coordinate origin.
     const axis = classes.includes('role-axis')
       ? svg.slice(svg.lastIndexOf('mark-group role-axis', match.index), match.index)
       : '';
-    return compactGroup(classes, parseElements(content, parseTranslation(axis)));
+    return { classes, elements: parseElements(content, parseTranslation(axis)) };
   });
+  // Vega gives each line of a layer a group of its own.
+  const layers = Map.groupBy(marks, ({ classes }, index) => (classes.startsWith('line ') ? classes : index));
+  const groups = [...layers.values()].map((layer) =>
+    compactGroup(
+      layer[0]!.classes,
+      layer.flatMap(({ elements }) => elements),
+    ),
+  );
   return `<svg ${viewBox} aria-hidden="true"><g fill="none"${origin}>${groups.join('')}</g></svg>`;
 }
 
@@ -56,7 +64,7 @@ function parseElements(content: string, origin: { x: number; y: number }): SvgEl
 function compactGroup(classes: string, elements: readonly SvgElement[]): string {
   const [first] = elements;
   if (!first) return '';
-  const budgets = [...classes.matchAll(/(?<=[ _]b)\d(?=_)/g)].map(Number);
+  const budgets = [...classes.matchAll(/(?<=[ _]b)\d+(?=_)/g)].map(Number);
   const visibility = budgets.length > 0 ? ` class="${budgetVisibilityClasses(...budgets)}"` : '';
   // The page defines all CSS variables, so the fallback colours can be removed.
   const style = [...first.attributes]

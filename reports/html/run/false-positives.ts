@@ -12,7 +12,7 @@ import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts
 import { pluralize } from '../../../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';
 import { createIncidentTimeFormatter } from '../../incident/clock.ts';
-import { buildExplainCommandLine } from '../../incident/command.ts';
+import { buildExplainCommandLine, locateLongestFalsePositive } from '../../incident/command.ts';
 import {
   buildTimelineSegments,
   computeTimelineScale,
@@ -21,6 +21,7 @@ import {
 } from '../../incident/picture.ts';
 import { describeIncident, formatTimelineTitle } from '../../incident/words.ts';
 import { getRowWarmup } from '../../row-warmup.ts';
+import { renderCopyableCode } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';
 import { renderFoldedContent } from './contents.ts';
 import type { RunPageContext } from './page.ts';
@@ -48,7 +49,7 @@ export function renderFalsePositivesSection(page: RunPageContext): Html {
   const omittedCount =
     eventsByConfiguration.length - new Set(shown.map(({ setting: configuration }) => configuration)).size;
   const command = buildExplainCommandLine(page.result, eventsByConfiguration[0]![0]!.setting.label);
-  const content = html`<p class="say">Times count from the end of the warm-up. Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
+  const content = html`<p class="say">Times count from the end of the warm-up. Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: ${renderCopyableCode(command)}`}</p>
 ${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}`;
   return html`<section class="mistakes" aria-labelledby="mistakes:">${renderFoldedContent('mistakes:', 'Longest false positives', content)}</section>`;
 }
@@ -92,9 +93,12 @@ function renderFalsePositive(
     clock,
   ).join(' ');
   const where = result.scenarios.length > 1 ? ` in ${scenario.title}` : '';
-  const command = buildExplainCommandLine(result, configuration.label, { scenario, longest });
+  const command = buildExplainCommandLine(result, configuration.label, {
+    scenario,
+    event: locateLongestFalsePositive(longest),
+  });
   return html`<details><summary>${configuration.name}: ${formatMeasuredSeconds(lasted)}${where} <span>${incident.peer}, ${trial}</span></summary>
-<p>${explanation}</p>${incident.heartbeats.length > 0 && renderHeartbeatDiagram(incident)}${command && html`<p class="fine">Find a fix: <code>${command}</code></p>`}</details>
+<p>${explanation}</p>${incident.heartbeats.length > 0 && renderHeartbeatDiagram(incident)}${command && html`<p class="fine">Find a fix: ${renderCopyableCode(command)}</p>`}</details>
 `;
 }
 

@@ -1,26 +1,37 @@
 /** Divides the columns of the ranked table between the first screen and a table further down. */
 
+import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
 import { chooseCurveLooks } from '../../charts/tradeoff/looks.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import type { TableBlock, TableCell, TableColumn } from '../../model.ts';
+import { formatSettingFlag } from './setting-flag.ts';
 
 /**
  * Builds the ranked table for the top of the page, without the secondary columns. Each name gets its symbol
  * from the chart, and the settings move to a column, to save height.
  */
-export function buildFirstScreenTable(ranking: TableBlock, chart: TradeoffData | undefined): TableBlock {
+export function buildFirstScreenTable(
+  ranking: TableBlock,
+  group: ScenarioGroup,
+  chart: TradeoffData | undefined,
+): TableBlock {
   const { columns, rows } = selectColumns(ranking, ({ secondary }) => !secondary);
-  const hasSettings = rows.some(({ cells }) => cells[0]!.detail !== undefined);
+  const settings = rows.map(({ cells, setting }) => {
+    const configuration = group.configurations.find(({ label }) => label === setting);
+    return cells[0]!.detail ?? (configuration && formatSettingFlag(configuration));
+  });
+  const hasSettings = settings.some((setting) => setting !== undefined);
   const looks = chooseCurveLooks(chart?.points ?? []);
   return {
     kind: 'table',
     columns: hasSettings ? [...columns, { head: 'setting', words: true }] : columns,
-    rows: rows.map((row) => {
-      const [{ detail = '', ...name }, ...values] = row.cells as [TableCell, ...TableCell[]];
+    rows: rows.map((row, index) => {
+      const [{ detail: _, ...name }, ...values] = row.cells as [TableCell, ...TableCell[]];
       const point = chart?.points.find(({ id }) => id === row.setting);
       const look = point && looks.get(point.curve);
       const symbol = look && { glyph: look.symbol.glyph, colour: look.ink };
-      const setting: TableCell = detail === '' ? { text: '' } : { text: detail, code: true };
+      const text = settings[index];
+      const setting: TableCell = text === undefined ? { text: '' } : { text, code: true };
       return {
         ...row,
         cells: [{ ...name, ...(symbol && { symbol }) }, ...values, ...(hasSettings ? [setting] : [])],

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Result } from '../../../harness/base/result.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
-import { createRunPageContext } from './page.ts';
+import { createRunPage } from './page.ts';
 import { renderSampleSizeAndWarnings } from './trust.ts';
 
 /** Renders the section for one link-hour without false positives, which bounds the rate at 3 per hour. */
@@ -16,8 +16,8 @@ function renderWithBudget(budget: number | undefined): string {
   };
   const rows = [replaceRowCrashes({ ...scenario.rows[0]!, metrics }, [[100], [200]])];
   const result = { ...SAMPLE_RUN_RESULT, scenarios: [{ ...scenario, invalid: [], rows, budget }] };
-  const page = createRunPageContext({ ...result, findings: deriveFindings(result) });
-  return renderSampleSizeAndWarnings(page).text;
+  const page = createRunPage({ ...result, findings: deriveFindings(result) });
+  return renderSampleSizeAndWarnings({ ...page, budgets: [{ label: '', page: page.own }] }).text;
 }
 
 test.each([undefined, 2])('a run is short if its rate may exceed the budget: %s', (budget) => {

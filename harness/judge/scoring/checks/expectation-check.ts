@@ -26,13 +26,16 @@ export function buildJudgedCheck(counted: CountedExpectation, row: string): Chec
   const identity = identifyCheck(counted, row);
   const count = `held in ${held} of ${judged} trials${rule ? ' that exercised it' : ''}`;
   if (!firstViolation) return { ...identity, verdict: 'pass', why: count };
-  const { trial, violation, cause, canBePolicy } = firstDefiniteViolation ?? firstViolation;
+  const { trial, violation, cause, canBePolicy, symptom } = firstDefiniteViolation ?? firstViolation;
+  const suspicion = opinion === 'trust' && symptom && { trial, peer: symptom.peer, at: symptom.at };
   return {
     ...identity,
     ...(canBePolicy && { level: 'warn' }),
     verdict: 'fail',
     why: `${count}; in trial ${trial}, ${violation}`,
-    ...(!rule && { violation: { expected: opinion, ...(cause && { cause }) } }),
+    ...(!rule && {
+      violation: { expected: opinion, ...(cause && { cause }), ...(suspicion && { suspicion }) },
+    }),
   };
 }
 

@@ -2,11 +2,15 @@
  * Extrapolates per-link values to a whole cluster, and renders the input field in which readers set the
  * cluster size.
  */
+
+import type { ScenarioResult } from '../../../../harness/base/result.ts';
+import { findMax } from '../../../../harness/base/stats/arrays.ts';
 import {
   type ClusterTopology,
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
+import { countScenarioLinks } from '../../../heartbeat-setup.ts';
 import {
   formatByteRate,
   formatByteSize,
@@ -28,19 +32,29 @@ const FORMATS = {
   '': formatRoundedNumber,
 } as const;
 
+function isStar({ links }: ScenarioResult): boolean {
+  return links.every(({ to }) => to === links[0]!.to);
+}
+
+/** Starts at the run's own size if that is a fleet. The observer of a star is not counted, as in `--nodes`. */
+export function chooseInitialClusterSize(scenarios: readonly ScenarioResult[]): number {
+  const senders = scenarios.map((scenario) => (isStar(scenario) && countScenarioLinks(scenario)) || 0);
+  return findMax([EXTRAPOLATED_CLUSTER_SIZE, ...senders]);
+}
+
 /**
  * Renders the input field for the cluster size. The field is hidden until the page script runs, because it
  * needs JavaScript.
  */
-export function renderClusterSizeInput(): Html {
-  return html`<label id="nodes:" hidden>Nodes <input type="number" min="2" max="${MAX_NODES}" value="${EXTRAPOLATED_CLUSTER_SIZE}" required></label>`;
+export function renderClusterSizeInput(nodes: number): Html {
+  return html`<label id="nodes:" hidden>Nodes <input type="number" min="2" max="${MAX_NODES}" value="${nodes}" required><small class="bad">Enter a whole number from 2 to ${formatRoundedNumber(MAX_NODES)}.</small></label>`;
 }
 
 /**
  * Renders the cluster size as a `<span>`. The page's script updates it when the reader enters another size.
  */
-export function renderSelectedNodeCount(): Html {
-  return html`<span data-scale="nodes 1">${EXTRAPOLATED_CLUSTER_SIZE}</span>`;
+export function renderSelectedNodeCount(nodes: number): Html {
+  return html`<span data-scale="nodes 1">${formatRoundedNumber(nodes)}</span>`;
 }
 
 /**
@@ -49,11 +63,12 @@ export function renderSelectedNodeCount(): Html {
  */
 export function renderClusterTotal(
   topology: ClusterTopology,
+  nodes: number,
   perLink: number,
   unit: keyof typeof FORMATS = '',
 ): Html {
   const rounded = Number(perLink.toPrecision(7));
-  const total = FORMATS[unit](rounded * countClusterLinks(topology, EXTRAPOLATED_CLUSTER_SIZE));
+  const total = FORMATS[unit](rounded * countClusterLinks(topology, nodes));
   return html`<span data-scale="${`${topology} ${rounded} ${unit}`.trim()}">${total}</span>`;
 }
 
@@ -75,12 +90,11 @@ export const clusterSizeInputScript = `(() => {
     return (power > 0 && amount < 9.95 ? amount.toFixed(1) : showNumber(amount)) + ' ' + ['', ...'kMGT'][power] + unit;
   };
   const update = () => {
-    if (!field.control.validity.valid) return;
     const nodes = field.control.valueAsNumber;
     const factors = { nodes, star: nodes - 1, 'all-to-all': nodes * (nodes - 1) };
     for (const element of document.querySelectorAll('[data-scale]')) {
       const [factor, value, unit] = element.dataset.scale.split(' ');
-      element.textContent = show(factors[factor] * value, unit);
+      element.textContent = field.control.validity.valid ? show(factors[factor] * value, unit) : '–';
     }
   };
   field.hidden = false;

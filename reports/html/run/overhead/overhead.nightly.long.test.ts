@@ -107,7 +107,7 @@ describeInChromium((openPage) => {
     );
   });
 
-  test('extrapolates to any number of nodes as the other reports do, and ignores impossible ones', async () => {
+  test('extrapolates to any number of nodes as the other reports do, but not to impossible ones', async () => {
     const { page, problems } = await openPage(single.read('report.html'));
     const { messages } = single.result.scenarios[0]!.rows[0]!.figures.traffic!;
     const field = page.getByRole('spinbutton', { name: 'Nodes' });
@@ -124,10 +124,9 @@ describeInChromium((openPage) => {
         `Star, ${formatRoundedNumber(nodes)} nodes`,
       );
     }
-    const before = await clusterCells();
     for (const impossible of ['', '1', '-5', '2.5', '1e99']) {
       await field.fill(impossible);
-      expect(await clusterCells()).toEqual(before);
+      expect(await clusterCells()).toEqual(['– –', '– –']);
     }
     expect(problems).toEqual([]);
   });

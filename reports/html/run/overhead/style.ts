@@ -4,8 +4,8 @@
  */
 export const overheadCss = `
 .overhead .top{display:flex;flex-wrap:wrap;gap:8px 24px;justify-content:space-between;align-items:center}
-.overhead input{font:inherit;color:inherit;background:none;border:1px solid var(--mute);border-radius:6px;padding:5px 10px;width:7em;margin-left:6px}
-.overhead input:invalid{border-color:var(--bad);outline-color:var(--bad)}
+.overhead input{font:inherit;color:inherit;background:none;border:1px solid var(--mute);border-radius:6px;padding:5px 10px;width:7.5em;margin-left:6px}
+.overhead input:invalid{border-color:var(--bad);outline-color:var(--bad)}.overhead input:valid+small{display:none}.overhead .top label{text-align:right}
 .overhead table{width:100%;margin-top:12px}
 .overhead th,.overhead td{padding:8px 10px;border-top:1px solid var(--line);text-align:right;vertical-align:top}
 .overhead thead th{border:0;color:var(--soft);font-size:13px;vertical-align:bottom}

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { needsChart } from './charts.ts';
+import { needsChart } from './needs-chart.ts';
 
 const missed = { crashes: 1, slowest: null, falsePositives: 0, rows: [] };
 

@@ -1,0 +1,118 @@
+/**
+ * States which configuration to choose, at the budget and the heartbeat interval that the reader has selected.
+ * The statement is the page's headline, unless a verdict leads. It then stands above its chart.
+ */
+import type { Finding } from '../../../harness/base/result/findings.ts';
+import { memoizeWeak } from '../../../harness/base/stats/memoize.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
+import type { FindingStatement } from '../../findings/statement.ts';
+import { describeFindings, formatRunHeadline } from '../../findings.ts';
+import { formatBudgetFlag } from '../../next-run.ts';
+import { describeFasterCurve } from '../../sections/fit-hint.ts';
+import { renderCommand, renderHeadline, renderWithUnbrokenNames } from '../blocks.ts';
+import { type Html, html } from '../markup.ts';
+import { renderForEachBudget } from './budget.ts';
+import { isFitted } from './budget-options.ts';
+import { renderIntervalAdvice } from './interval-advice.ts';
+import { renderAtInterval } from './interval-switch.ts';
+import {
+  type DisplayedScenarioGroup,
+  findGroupAt,
+  findSweep,
+  listIntervalGroups,
+  type RunPage,
+  type RunPageContext,
+  restateInterval,
+} from './page.ts';
+
+const CHOICE_KINDS: readonly FindingStatement['kind'][] = [
+  'interval frontier',
+  'fastest without false positives',
+  'fastest with few false positives',
+  'nobody without false positives',
+  'too short to choose',
+  'nothing to compare',
+];
+
+const getStatementCache = memoizeWeak(
+  (_: RunPageContext) => new Map<DisplayedScenarioGroup, FindingStatement | undefined>(),
+);
+
+/** Describes a group's choice with the same findings and words as the terminal. */
+export function describeChoice(
+  page: RunPageContext,
+  group: DisplayedScenarioGroup,
+): FindingStatement | undefined {
+  const cache = getStatementCache(page);
+  if (!cache.has(group)) {
+    const findings = page.result.findings.flatMap((finding) => selectForGroup(finding, group));
+    const statements = describeFindings({ ...page.result, findings });
+    cache.set(
+      group,
+      statements.find(({ kind }) => CHOICE_KINDS.includes(kind)),
+    );
+  }
+  return cache.get(group);
+}
+
+function selectForGroup(finding: Finding, { title, scenarios }: DisplayedScenarioGroup): Finding[] {
+  if (finding.kind === 'interval frontier') {
+    const step = finding.steps.find(({ group }) => group === title);
+    // An interval that the traffic limit excludes has no winner, as its own finding says.
+    const isAllowed = step !== undefined && (step.best?.exceededLimits ?? []).length === 0;
+    return isAllowed ? [{ ...finding, mainInterval: scenarios[0]!.interval }] : [];
+  }
+  const about = 'group' in finding ? finding.group : undefined;
+  return CHOICE_KINDS.includes(finding.kind) && about === title ? [finding] : [];
+}
+
+/** Whether a statement is about the choice in a group that has a statement of its own, beside its chart. */
+export function isStatedAsChoice({ kind, about }: FindingStatement, { own, choosable }: RunPage): boolean {
+  if (!CHOICE_KINDS.includes(kind)) return false;
+  return choosable.some((main) =>
+    kind === 'interval frontier'
+      ? findSweep(own, main)?.title === about
+      : listIntervalGroups(own, main).some(({ title }) => title === about),
+  );
+}
+
+/** Returns the group whose choice is the headline of the run, if there is one. */
+export function findHeadlineGroup({ own, choosable }: RunPage): DisplayedScenarioGroup | undefined {
+  const headline = formatRunHeadline(own.result);
+  return choosable.find((group) => describeChoice(own, group)?.text === headline);
+}
+
+/** Renders the choice in a group, or in each interval of its sweep, at every budget. */
+export function renderChoice(run: RunPage, main: DisplayedScenarioGroup): Html {
+  const isHeadline = main === findHeadlineGroup(run);
+  const versions = renderForEachBudget(run, (page) => {
+    const statements = listIntervalGroups(run.own, main).map((ownGroup) => {
+      const group = findGroupAt(page, ownGroup);
+      const caveat = page !== run.own && renderOtherBudgetCaveat(group);
+      return renderAtInterval(group, page.result, html`${renderStatement(page, group, isHeadline)}${caveat}`);
+    });
+    const sweep = findSweep(page, main);
+    return html`${statements}${sweep && renderIntervalAdvice(sweep)}`;
+  });
+  return html`<div class="choice" aria-live="polite">${versions}</div>`;
+}
+
+function renderStatement(page: RunPageContext, group: DisplayedScenarioGroup, isHeadline: boolean): Html {
+  const statement = describeChoice(page, group);
+  if (!statement) return html``;
+  const { text, short, more = '', caveats = '', command } = statement;
+  const title = restateInterval(short?.headline ?? text, group);
+  const evidence = short ? [short.lead, caveats] : [more];
+  const lead = evidence.join(' ').trim();
+  const hint = describeFasterCurve(group);
+  return html`${isHeadline ? renderHeadline(title) : html`<p class="title">${renderWithUnbrokenNames(title)}</p>`}
+${lead !== '' && html`<p class="lead">${renderWithUnbrokenNames(lead)}</p>`}${renderCommand(command)}${hint !== undefined && html`<p class="lead">${hint}</p>`}`;
+}
+
+/** Cliffs, the worst links and the reserve of a calculated rate are judged only at the run's own budget. */
+function renderOtherBudgetCaveat(group: DisplayedScenarioGroup): Html {
+  if (!group.winner || isFitted([group])) return html``;
+  const flag = formatBudgetFlag(resolveFalsePositiveBudget(group), group.rateUnit);
+  const isCalculated = group.winner.perHour.isCalculated === true;
+  return html`<p class="aside">${isCalculated && 'Calculated for exactly these faults. '}The run had another budget. To check the reserve at this one, run it with <code>${flag}</code>.</p>`;
+}
