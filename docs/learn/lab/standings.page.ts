@@ -53,7 +53,8 @@ const readUrlChoice = (name: string, allowed: readonly string[]): string | undef
   return value !== null && allowed.includes(value) ? value : undefined;
 };
 state.network = readUrlChoice('network', board.networks) ?? state.network;
-state.own = readUrlChoice('detector', board.detectors) ?? state.own;
+/** The detector that the reader has selected. Until there is one, the page shows the best. */
+let selected = readUrlChoice('detector', board.detectors);
 state.system = readUrlChoice('system', board.systems);
 const within = limits.indexOf(Number(address.get('within')));
 if (within >= 0) state.limit = within;
@@ -130,8 +131,10 @@ function drawStairs(): void {
 }
 
 function show(): void {
-  const { network, limit, own, system } = state;
+  const { network, limit, system } = state;
   const seconds = limits[limit]!;
+  const own = selected ?? board.ranking(network, seconds).bestDetector ?? state.own;
+  state.own = own;
   for (const button of document.querySelectorAll<HTMLElement>('[data-network]'))
     button.setAttribute('aria-pressed', String(button.dataset['network'] === network));
   $('#about').textContent = STANDINGS_NETWORK_LABELS[network]!.text;
@@ -152,12 +155,18 @@ function show(): void {
   $('#point').textContent = details?.title ?? '';
   $('#point-text').textContent = details ? formatMeasurement(details) : 'It was not measured.';
   $('#command').textContent = details?.commands.join('\n') ?? '';
-  const parts = { network, within: String(seconds), detector: own, ...(system && { system }) };
+  const parts = {
+    network,
+    within: String(seconds),
+    ...(selected && { detector: selected }),
+    ...(system && { system }),
+  };
   history.replaceState(null, '', `#${new URLSearchParams(parts).toString()}`);
 }
 
 function choose(change: Partial<State>, which = shown): void {
   Object.assign(state, change);
+  selected = change.own ?? selected;
   shown = which;
   show();
 }

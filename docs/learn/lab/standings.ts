@@ -9,7 +9,6 @@ import {
   findStandingsSystem,
   formatSuiteRunCommand,
   getCandidateTraceSpec,
-  PHI_AS_PUBLISHED_LABEL,
   STANDINGS_CHOICE_DAYS,
   type Standings,
 } from '../../../harness/dev/standings/data.ts';
@@ -53,7 +52,9 @@ export default defineDetector({
 });`;
 
 /** The page's initial selection. */
-const start = { network: 'bursts', limit: 3, own: PHI_AS_PUBLISHED_LABEL };
+const question = { network: 'bursts', limit: 3 };
+const { bestDetector } = board.ranking(question.network, publishedStandings.limits[question.limit]!);
+const start = { ...question, own: bestDetector! };
 const firstOfSuite = publishedStandings.suite.settings[0]!.spec;
 const choice = { ...start, seconds: publishedStandings.limits[start.limit]! };
 

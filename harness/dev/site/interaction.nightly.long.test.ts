@@ -139,6 +139,31 @@ describeInChromium((_, visit) => {
     await page.close();
   });
 
+  test('the standings offer the setting of the best detector, until the reader selects another', async () => {
+    const { page } = await visit(site, 'standings.html');
+    const readBest = async () => (await page.locator('#stats dt').first().innerText()).split(': ')[1];
+    const readOffered = async () => (await page.locator('#point').innerText()).split(': ')[0];
+    for (const network of await page.locator('button[data-network]').all()) {
+      await network.click();
+      expect(await readOffered()).toBe(await readBest());
+    }
+    await page.getByLabel('Show a detector').first().selectOption('bertier');
+    await page.locator('button[data-network]').first().click();
+    expect(await readOffered()).toBe('Bertier');
+    await page.close();
+  });
+
+  test('the header and the search lead to the playground', async () => {
+    const { page } = await visit(site, 'guides/timeout.html');
+    const target = '../index.html#playground';
+    expect(await page.locator('header').getByRole('link', { name: 'Playground' }).getAttribute('href')).toBe(
+      target,
+    );
+    await page.getByRole('searchbox').fill('playground');
+    expect(await page.locator('.found-pages a').first().getAttribute('href')).toBe(target);
+    await page.close();
+  });
+
   defineSitePageTests(visit, site, REPRESENTATIVE_PAGES);
 
   test.each([

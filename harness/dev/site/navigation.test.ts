@@ -11,6 +11,7 @@ test('the header follows the order of the manual', () => {
     'Reference: guides/reference.html',
     'Troubleshooting: guides/troubleshooting.html',
     'Tutorial: learn/index.html',
+    'Playground: index.html#playground',
     'Systems: systems/index.html',
     'Standings: standings.html',
   ]);

@@ -30,6 +30,7 @@ const INDEX = 'docs/README.md';
 const MAX_HEADER_PAGES_PER_SECTION = 2;
 /** Pages that are generated for the site, and that docs/README.md therefore does not list. */
 const SITE_ONLY: readonly SiteLink[] = [
+  { title: 'Playground', path: 'index.html#playground' },
   { title: 'Systems', path: 'systems/index.html' },
   { title: 'Standings', path: 'standings.html' },
 ];

@@ -43,6 +43,8 @@ export interface DetectorRanking {
    * accrual as published" is never chosen, because it is only shown for comparison and has not been tuned.
    */
   readonly best: MeasuredConfigurationPoint | undefined;
+  /** The detector that `best` belongs to. */
+  readonly bestDetector: string | undefined;
   /**
    * The number of detectors whose false-positive rate is as good as the best, because their confidence
    * intervals overlap.
@@ -116,11 +118,13 @@ export class StandingsLeaderboard {
       return best ? [{ candidate, best }] : [];
     });
     rows.sort((a, b) => a.best.perDay - b.best.perDay || a.best.p50 - b.best.p50);
-    const best = rows.find(({ candidate }) => candidate !== PHI_AS_PUBLISHED_LABEL)?.best;
+    const { best, candidate: bestDetector } =
+      rows.find(({ candidate }) => candidate !== PHI_AS_PUBLISHED_LABEL) ?? {};
     const fast = rows.map((row) => ({ ...row, isEqual: row.best.low <= (best?.high ?? 0) }));
     return {
       fast,
       best,
+      bestDetector,
       equal: fast.filter((row) => row.isEqual && row.candidate !== PHI_AS_PUBLISHED_LABEL).length,
     };
   }

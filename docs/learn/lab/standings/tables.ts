@@ -158,14 +158,16 @@ export function renderStandingsHeadlineStats(
   limit: number,
 ): string {
   const { limits } = board.data;
-  const { best, equal } = board.ranking(network, limits[limit]!);
+  const { best, bestDetector, equal } = board.ranking(network, limits[limit]!);
   const plain = board.within(network, 'fixed', limits[limit]!);
   const faster = limit > 0 ? board.ranking(network, limits[limit - 1]!).best : undefined;
   const formatDailyRate = (point: MeasuredConfigurationPoint | undefined): string =>
     point ? `${formatStandingsRate(point.perDay)} <small>false positives per day</small>` : '–';
   const detectorCount = board.detectors.length - 1;
+  const bestTitle =
+    bestDetector === undefined ? 'none' : (STANDINGS_DETECTOR_TITLES[bestDetector] ?? bestDetector);
   const rows = [
-    ['Best detector', formatDailyRate(best), 'best'],
+    [`Best detector: ${escapeStandingsHtml(bestTitle)}`, formatDailyRate(best), 'best'],
     ['With a fixed timeout', formatDailyRate(plain), ''],
     ['As good as the best', `${equal} <small>of ${detectorCount} detectors</small>`, ''],
     ...(faster && best
