@@ -32,8 +32,15 @@ export interface FindingStatement {
 export interface ShortStatement {
   /** Names the winner and its gain. */
   readonly headline: string;
-  /** The text below the headline: what the winner's gain costs, and any other caveat. */
+  /** The text below the headline: what the winner's gain costs, and every caveat. */
   readonly lead: string;
+}
+
+export function addToLead(
+  short: ShortStatement | undefined,
+  sentences: readonly (string | false | undefined)[],
+): ShortStatement | undefined {
+  return short && { ...short, lead: [short.lead, ...sentences].filter(Boolean).join(' ') };
 }
 
 /** The parts of a run's result that are needed to describe its findings. */

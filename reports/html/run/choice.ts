@@ -100,10 +100,9 @@ export function renderChoice(run: RunPage, main: DisplayedScenarioGroup): Html {
 function renderStatement(page: RunPageContext, group: DisplayedScenarioGroup, isHeadline: boolean): Html {
   const statement = describeChoice(page, group);
   if (!statement) return html``;
-  const { text, short, more = '', caveats = '', command } = statement;
+  const { text, short, more = '', command } = statement;
   const title = restateInterval(short?.headline ?? text, group);
-  const evidence = short ? [short.lead, caveats] : [more];
-  const lead = evidence.join(' ').trim();
+  const lead = short?.lead ?? more;
   const hint = describeFasterCurve(group);
   return html`${isHeadline ? renderHeadline(title) : html`<p class="title">${renderWithUnbrokenNames(title)}</p>`}
 ${lead !== '' && html`<p class="lead">${renderWithUnbrokenNames(lead)}</p>`}${renderCommand(command)}${hint !== undefined && html`<p class="lead">${hint}</p>`}`;
