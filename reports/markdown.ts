@@ -85,7 +85,6 @@ const VERDICT_ICONS: Readonly<Record<DisplayedVerdict, string>> = {
 function renderBlock(block: ReportBlock): string {
   switch (block.kind) {
     case 'text':
-      if (block.isDigest) return '';
       return `${withIcon(block.text, block.tone)}\n`;
     case 'list':
       return block.items.map(({ text, tone }) => `- ${withIcon(text, tone)}\n`).join('');

@@ -31,12 +31,8 @@ export type ReportContent = Pick<Report, 'title' | 'facts' | 'sections'>;
 export interface ReportEnding {
   /** The colour of the title. Absent if the run succeeded, and had no checks. */
   readonly verdict: DisplayedVerdict | undefined;
-  /** One line for each failure, the worst last. A log ends with these lines and the title. */
-  readonly recap: readonly string[];
-  /** What an interactive terminal shows in place of the sections. */
+  /** What the terminal shows in place of the sections, unless it is verbose. */
   readonly screen: ReportScreen;
-  /** Whether a pipe and a CI log get the screen too (default: they get the sections). */
-  readonly logsScreen?: boolean;
 }
 
 /** `brief` is for a terminal without `--verbose`: the answer and its limits, without the method. */
@@ -102,8 +98,6 @@ export interface TextBlock extends Importance {
   readonly text: string;
   /** How to style the text: as a verdict, or as an `aside` that is less important than the text around it. */
   readonly tone?: DisplayedVerdict | 'aside';
-  /** Marks a line that summarises details. Reports that show the details leave it out. */
-  readonly isDigest?: true;
 }
 
 export function createTextBlock(content: string, tone?: TextBlock['tone']): TextBlock {

@@ -21,21 +21,21 @@ import {
 /** Prints a report as plain text, without charts and without the blocks that other formats show collapsed. */
 export default defineReporter({
   description: 'tables on standard output',
-  render({ title, facts, sections, buildEnding }, { color, width, verbose, quiet, interactive }) {
+  render({ title, facts, sections, buildEnding }, { color, width, verbose, quiet }) {
     const style: Style = (tone, text) =>
       color && tone !== undefined ? styleText(TONE_STYLES[tone], text, { validateStream: false }) : text;
     const isBrief = !verbose && sections.some(({ more }) => more);
     const maxWidth = isBrief ? Math.min(width, BRIEF_WIDTH) : width;
     const drawingWidth = Number.isFinite(width) ? Math.min(width, MAX_DRAWING_WIDTH) : MAX_TEXT_WIDTH;
     const ending = buildEnding?.();
-    if (ending && (interactive || ending.logsScreen) && !verbose) {
+    if (ending && !verbose) {
       const screenWidth = Number.isFinite(width) ? width : MAX_TEXT_WIDTH;
       return { stdout: renderScreen(title, ending, style, screenWidth, quiet ? 'omit' : drawingWidth) };
     }
     const lines = sections.flatMap(({ heading, blocks, more }) => {
       if (isBrief && more) return [];
       const margin = heading === undefined ? 0 : 2;
-      const shown = verbose ? blocks.filter((block) => !('isDigest' in block)) : selectEssentials(blocks);
+      const shown = verbose ? blocks : selectEssentials(blocks);
       const body = fitDrawings(shown, quiet ? 'omit' : drawingWidth - margin).flatMap((block) => [
         ...renderBlock(block, style, maxWidth - margin),
         '',
@@ -49,8 +49,7 @@ export default defineReporter({
     const head = titleLines.map((line) => style(ending?.verdict ?? verdict ?? 'heading', line));
     const gap = below === undefined || below.kind === 'table' ? [''] : [];
     const output = [...head, ...gap, ...lines, ...(isBrief ? [] : renderFacts(facts))];
-    if (ending && lines.length > 0)
-      output.push('', ...ending.recap.map((line) => style('fail', `✗ ${escapeToSingleLine(line)}`)), ...head);
+    if (ending && lines.length > 0) output.push('', ...head);
     return { stdout: joinLines(output) };
   },
 });

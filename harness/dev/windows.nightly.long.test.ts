@@ -65,7 +65,7 @@ describe.skipIf(!hasWine)(`under wine${hasWine ? '' : ', which is not installed'
     const command = `run idle silent --system ./feed.flatline.ts ${SIMULATE_FLAGS}`;
     const output = await expectExit(1, 'browser', command);
     expect(output).toContain('1 failed, 1 passed');
-    expect(output).toContain('(src/feed.ts:12:27)');
+    expect(output).toContain(' src/feed.ts:12:27');
   });
 
   test('a cluster fails a partition, and passes a crash', async () => {

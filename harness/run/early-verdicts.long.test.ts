@@ -17,7 +17,9 @@ const IMPATIENT = HEALTHY.replace('interval + timeout)', 'interval / 2)');
 const HEADLINE = /^FAIL {2}silent: the client .* \(app\.mjs:\d+:\d+\)$/;
 
 async function run(cwd: string, args: string) {
-  const printed = await flatline(['run', ...args.split(' '), '--jobs', '1', '--out', 'out'], { cwd });
+  const printed = await flatline(['run', ...args.split(' '), '--jobs', '1', '--out', 'out', '--verbose'], {
+    cwd,
+  });
   const verdicts = printed.stderr.split('\n').filter((line) => /^[A-Z]{4,} {2}/.test(line));
   return { ...printed, verdicts, result: readLatestResult(cwd) };
 }
@@ -68,7 +70,7 @@ describe('a program with one failure', () => {
   test('runs that scenario first the next time, with the same summary and the same files', () => {
     const [first, second] = runs;
     expect(second.verdicts[0]).toMatch(HEADLINE);
-    const withoutRunId = ({ stdout, result }) => stdout.replaceAll(result.id, '');
+    const withoutRunId = ({ stdout, result }) => stdout.replace(/^run {2}.*/m, '').replaceAll(result.id, '');
     expect(withoutRunId(second)).toBe(withoutRunId(first));
     for (const key of ['scenarios', 'skipped', 'failures', 'findings', 'pooled'])
       expect(second.result[key], key).toEqual(first.result[key]);

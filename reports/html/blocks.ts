@@ -76,7 +76,6 @@ export async function renderHtmlBlocks(blocks: readonly ReportBlock[], level: 3 
 async function renderBlock(block: ReportBlock, level: 3 | 4): Promise<Html> {
   switch (block.kind) {
     case 'text':
-      if (block.isDigest) return html``;
       return html`<p${toneAttribute(block.tone)}>${renderInlineCode(block.text)}</p>`;
     case 'list':
       return html`<ul>${block.items.map(({ text, tone }) => html`<li${tone && html` class="${tone}"`}>${renderInlineCode(text)}</li>`)}</ul>`;

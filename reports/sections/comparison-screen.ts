@@ -45,8 +45,6 @@ export function buildComparisonEnding(result: CompareResult, policy: ComparisonP
   const lines = result.scenarios.flatMap(listChangedLines).sort(compareByVerdict);
   return {
     verdict,
-    recap: [],
-    logsScreen: true,
     screen: {
       head: [createTextBlock(formatHeading(result, lines)), buildChangeTable(lines, result)],
       aboveTitle: [...buildCaveats(result), ...buildUncomparedBlocks(result, policy)],

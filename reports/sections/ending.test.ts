@@ -5,12 +5,10 @@ import {
   SAMPLE_FAILURE,
 } from '../../harness/dev/testing/failures.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
-import { BRIEF_FIXES } from '../programs/failures/brief-fix.ts';
 import { buildRunReport } from './run.ts';
 
 async function renderScreen(run, options = {}) {
   const files = await renderReportFiles(buildRunReport(run), ['terminal'], {
-    interactive: true,
     width: 100,
     ...options,
   });
@@ -34,20 +32,25 @@ test('a screen ends with the verdict, below the worst failure', async () => {
     ],
   );
   const lines = await renderScreen(run);
-  expect(lines.join('\n').match(/^(WARNING|FAIL|✗) +\w+/gm)).toEqual([
-    'WARNING  minor',
-    'FAIL  other',
-    'FAIL  worst',
-    '✗ other',
-    '✗ worst',
+  expect(lines.join('\n').match(/^(WARNING|FAIL) .*/gm)).toEqual([
+    'WARNING  A close waits.  (minor)',
+    'FAIL  A close waits.  (other)',
+    'FAIL  A close waits.  (worst)',
+    'FAIL  3 causes in 3 scenarios: 2 failed, 1 warned.',
   ]);
-  expect(lines.indexOf('')).toBe(2);
-  expect(lines.join('\n')).toMatch(/FAIL {2}worst.*cause.*evidence.*fix.*ws\.close.*reproduce/s);
-  expect(lines.at(-1)).toBe('3 scenarios: 2 failed, 1 warned.');
+  expect(lines.slice(-8, -1)).toEqual([
+    'FAIL  A close waits.  (worst)',
+    '  evidence   Nobody answered.',
+    '  fix        Destroy the socket.',
+    '  line       src/client.js:10:5',
+    '             10| ws.close();',
+    '  reproduce  flatline run silent',
+    '',
+  ]);
 });
 
-test('a run of one scenario shows the timeline above the cause', async () => {
-  expect((await renderScreen(buildRunWithFailures([SAMPLE_FAILURE]))).join()).toMatch(
+test.each(['fail', 'warn'])('a run of one scenario shows the timeline above the cause: %s', async (level) => {
+  expect((await renderScreen(buildRunWithFailures([{ ...SAMPLE_FAILURE, level }]))).join()).toMatch(
     /sends ping.*cause.*fix.*reproduce/,
   );
 });
@@ -67,43 +70,73 @@ test('the scenarios of an accepted cause share one row', async () => {
     'KNOWN  a, b: client:stale-timer:feed.ts',
     'KNOWN  b: client:no-backoff',
     'KNOWN  c: recovery',
-    '3 scenarios: 3 known to fail.',
+    'PASS  3 scenarios: 3 known to fail.',
   ]);
 });
 
 test('only --verbose lists the passes and the rules that held', async () => {
   const run = buildRunWithFailures([], [IDLE]);
-  expect(await renderScreen(run)).toEqual(['1 scenario: 1 passed.']);
+  expect(await renderScreen(run)).toEqual(['PASS  1 scenario: 1 passed.']);
   expect(await renderScreen(run, { verbose: true })).toEqual(
     expect.arrayContaining(['  PASS  idle', 'Rules that held: no-leak']),
   );
 });
 
 test.each([
-  ['pass', [], 32, '2 passed'],
-  ['inconclusive', [], 33, 'INCONCLUSIVE  b'],
-  ['invalid', ['late timers'], 31, 'INVALID  b'],
-  ['fail', [], 31, 'FAIL  b'],
-])('the verdict %s has its own words and colour', async (verdict, invalid, colour, words) => {
+  ['pass', [], 32, '2 passed', 'PASS'],
+  ['inconclusive', [], 33, 'INCONCLUSIVE  b', 'PASS'],
+  ['invalid', ['late timers'], 31, 'INVALID  b', 'INVALID'],
+  ['fail', [], 31, 'FAIL  b', 'FAIL'],
+])('the verdict %s has its own words and colour', async (verdict, invalid, colour, words, outcome) => {
   const run = buildRunWithFailures([], [IDLE, { ...buildConnectionScenario('b', { verdict }), invalid }]);
   const lines = await renderScreen({ ...run, inconclusive: 'warn' }, { color: true });
   expect(lines.join()).toContain(words);
-  expect(lines.at(-1)).toContain(`\x1b[${colour}m2 scenarios`);
+  expect(lines.at(-1)).toContain(`\x1b[${colour}m${outcome}  `);
 });
 
-const LONG_FIX = 'Do this. '.repeat(20);
+test('an undecided check that fails the run is no pass', async () => {
+  const run = buildRunWithFailures([], [IDLE, buildConnectionScenario('b', { verdict: 'inconclusive' })]);
+  expect((await renderScreen({ ...run, inconclusive: 'fail' })).at(-1)).toMatch(/^INCONCLUSIVE {2}/);
+});
+
+test('a cause that is too long loses its evidence, and keeps its fix, its line and its command', async () => {
+  const diagnosis = {
+    ...SAMPLE_FAILURE.diagnosis,
+    evidence: 'It did that. '.repeat(60),
+    fix: 'Do this. '.repeat(30),
+  };
+  const scenarios = [IDLE, buildConnectionScenario('b', {})];
+  const lines = await renderScreen(buildRunWithFailures([{ ...buildFailure('b'), diagnosis }], scenarios));
+  expect(lines.join('\n').match(/^ {2}\w+/gm)).toEqual(['  fix', '  line', '  reproduce']);
+});
+
+test('a shrunk failure is reproduced by its scenario, which needs no file of the run', async () => {
+  const failure = { ...buildFailure('b'), shrunk: 0, reproduce: 'flatline run shrunk-1.yaml' };
+  const run = buildRunWithFailures([failure], [IDLE, buildConnectionScenario('b', {})]);
+  expect(await renderScreen({ ...run, shrunk: [{ faults: [] }] })).toContain('  reproduce  flatline run b');
+});
+
+test('scenarios that are invalid for one reason share a block', async () => {
+  const scenarios = ['a', 'b', 'c'].map((name) => ({
+    ...buildConnectionScenario(name, { verdict: 'invalid' }),
+    invalid: ['late timers'],
+  }));
+  const lines = await renderScreen(buildRunWithFailures([], [IDLE, ...scenarios]));
+  expect(lines.filter((line) => line.startsWith('INVALID'))).toEqual([
+    'INVALID  a and 2 more scenarios',
+    'INVALID  4 scenarios: 3 invalid, 1 passed.',
+  ]);
+});
 
 test.each([
-  ['stale-timer', 'Clear the timer.', 'Clear the timer.'],
-  ['stale-timer', LONG_FIX, 'for the fix: '],
-  ...Object.entries(BRIEF_FIXES).map(([rule, brief]) => [rule, LONG_FIX, brief]),
-])('a warning of %s takes two rows with its fix', async (rule, fix, shown) => {
-  const warning = { ...buildFailure('minor', 'warn'), diagnosis: { ...SAMPLE_FAILURE.diagnosis, rule, fix } };
-  const run = buildRunWithFailures([warning], [IDLE, buildConnectionScenario('minor', { level: 'warn' })]);
-  const rows = (await renderScreen(run)).slice(0, -1);
-  expect(rows).toEqual([expect.stringMatching(/^WARN/), expect.stringContaining(shown)]);
-  expect(rows[0]).toContain(`${warning.location.file}:${warning.location.line}`);
-  expect(rows[1].length).toBeLessThanOrEqual(100);
+  ['pass', 5, undefined],
+  ['fail', 3, '--verbose shows 2 more notes.'],
+])('a suite that ends in a %s shows %d of its 5 warnings', async (verdict, shown, hint) => {
+  const warnings = [...'abcde'].map((id) => ({ id, message: id, advice: 'look' }));
+  const run = buildRunWithFailures([], [IDLE, { ...buildConnectionScenario('b', { verdict }), warnings }]);
+  const lines = await renderScreen(run);
+  expect(lines.filter((line) => line.startsWith('WARNING'))).toHaveLength(shown);
+  expect(lines.find((line) => line.startsWith('--verbose'))).toBe(hint);
 });
 
 test.each([
@@ -116,13 +149,14 @@ test.each([
   expect(buildRunReport({ ...run, state: 'interrupted' }).buildEnding().verdict).toBe(tone);
 });
 
-test('the counts of skips add up to the tally, and every reason is named', async () => {
-  const reasons = ['a', 'a', 'a; and b', 'b; and a', 'b', 'b', 'b; and c'];
-  const skipped = reasons.map((reason, i) => ({ id: `s${i}`, name: `s${i}`, title: `s${i}`, reason }));
-  expect(await renderScreen({ ...buildRunWithFailures([], [IDLE]), skipped })).toEqual([
-    'Skipped 3: a',
-    'Skipped 4: b',
-    'Also because c',
-    '8 scenarios: 1 passed, 7 skipped.',
+test('many skips are only counted, but a scenario that did not run is explained', async () => {
+  const skipped = [...'abcd'].map((name) => ({ id: name, name, title: name, reason: 'it cannot send' }));
+  const notRun = { id: 'e', name: 'e', title: 'e', reason: '--bail', notRun: {} };
+  const run = { ...buildRunWithFailures([], [IDLE]), skipped: [...skipped, notRun] };
+  expect(await renderScreen(run)).toEqual([
+    'Did not run 1 scenario: --bail',
+    '--verbose shows why scenarios were skipped.',
+    'PASS  6 scenarios: 1 passed, 4 skipped, 1 not run.',
   ]);
+  expect(await renderScreen(run, { verbose: true })).toContain('Skipped a, b, c, d: it cannot send');
 });

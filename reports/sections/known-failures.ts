@@ -50,10 +50,12 @@ function listAcceptedNames({ checks }: ScenarioResult): string[] {
 
 /** Says what accepted crashes leave untested, and which known failures the run did not need. */
 export function buildKnownFailureRemarks(result: Result): ReportBlock[] {
-  const { scenarios, unmatchedCauses = [] } = result;
+  return [...buildUntestedCheckBlocks(result), ...buildUnneededEntryBlocks(result)];
+}
+
+export function buildUnneededEntryBlocks({ scenarios, unmatchedCauses = [] }: Result): ReportBlock[] {
   const fixed = scenarios.flatMap(listFixedKnownFailures);
   return [
-    ...buildUntestedCheckBlocks(result),
     ...fixed.map((entry) => createTextBlock(`${entry} passed: remove it from the known failures.`, 'pass')),
     ...joinCauseEntries(unmatchedCauses).map((entry) =>
       createTextBlock(
@@ -64,7 +66,7 @@ export function buildKnownFailureRemarks(result: Result): ReportBlock[] {
   ];
 }
 
-function buildUntestedCheckBlocks(result: Result): ReportBlock[] {
+export function buildUntestedCheckBlocks(result: Result): ReportBlock[] {
   const untested = result.scenarios.flatMap((scenario) => {
     const names = listChecksCutShortByKnownCrash(scenario);
     return names.length > 0 ? [`${scenario.title} (${names.join(', ')})`] : [];

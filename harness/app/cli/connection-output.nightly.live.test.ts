@@ -6,13 +6,14 @@ import {
   reportScenario,
   SYSTEM,
 } from '../../dev/testing/across-tiers/connection-output.ts';
+import { flatline } from '../../dev/testing/cli.ts';
 
 test('a pass comes with the detection times and the overhead', async () => {
   const source = HEARTBEAT.replace('timeout: 500', 'timeout: 2000');
-  const { exitCode, report, stderr } = await reportScenario('live', DETECTS, './heartbeat.mjs', source);
+  const { exitCode, report, stderr, cwd } = await reportScenario('live', DETECTS, './heartbeat.mjs', source);
   expect(exitCode, stderr).toBe(0);
-  expect(report).toMatch(/^1 scenario: 1 passed. detection time \w+ [\d.]+ s, \w+ [\d.]+ s overhead/);
-  expect(report).toMatch(/\d B\/s .* \d+ MB/);
+  expect(report).toMatch(/detection time \w+ [\d.]+ s, \w+ [\d.]+ s overhead .* PASS 1 scenario: 1 passed/);
+  expect((await flatline(['report', '--verbose'], { cwd })).stdout).toMatch(/\d B\/s .* \d+ MB/);
   expect(stderr).not.toContain('--settings');
 });
 

@@ -77,7 +77,7 @@ test('the page has the entry that accepts all failures', () => {
 });
 
 test('the overhead of simulated programs has traffic, but no CPU time or memory', () => {
-  expect(printed).toMatch(/^it +\d+ B\/s +[\d.]+ B\/s +[\d.]+$/m);
+  expect(printed).toMatch(/^overhead per node +\d+ B\/s on the wire in idle$/m);
   expect(readReport('report.html')).not.toContain('<td data-head="peak memory">');
 });
 

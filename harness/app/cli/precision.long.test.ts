@@ -28,7 +28,7 @@ describe('advice', () => {
     const { exitCode, stdout, failures } = await simulatePage('none', suite);
     expect(exitCode).toBe(0);
     expect(failures).toMatchObject([{ level: 'warn', diagnosis: { rule: 'offline-ignored' } }]);
-    expect(stdout).toContain('Advice, which --verbose shows: offline.');
+    expect(stdout).toContain('--verbose shows 1 piece of advice');
     expect(stdout).not.toContain(failures[0].diagnosis.cause);
   });
 
@@ -40,7 +40,7 @@ describe('advice', () => {
     const { exitCode, stdout, failures } = await simulatePage('none', words);
     expect(exitCode).toBe(expected);
     expect(stdout).toContain(failures[0].diagnosis.cause);
-    expect(stdout).not.toContain('Advice, which');
+    expect(stdout).not.toContain('piece of advice');
   });
 });
 

@@ -41,7 +41,7 @@ test('a sweep says that it was simulated, and its progress counts the length of 
   const { stdout, stderr } = await cli(
     "run silent --system './heartbeat.mjs:timeout=1s|5s' --simulate --jobs 1 --reporter terminal",
   );
-  expect(stdout).toMatch(/^Simulated run\. .* passed all checks\.\nDetection of a silent failure: /);
+  expect(stdout).toMatch(/^PASS {2}4 checks {2}\(simulated\)\nDetection of a silent failure: /m);
   expect(stderr).toMatch(/^simulated (\S+ \S+) of \1 including warm-up, 2 of 2 trials/m);
 });
 
@@ -50,7 +50,9 @@ test('the progress leaves out the time of a trial that turns out not to apply', 
     'page.mjs': `export const settings = { interval: '1s', timeout: '3s' };
 export function client() { new WebSocket('ws://example.com'); }`,
   });
-  const { stderr } = await cli('run idle client-close --system ./page.mjs --simulate --reporter json');
+  const { stderr } = await cli(
+    'run idle client-close --system ./page.mjs --simulate --reporter json --verbose',
+  );
   expect(stderr).toContain('SKIPPED  client-close');
   expect(stderr).toMatch(/^simulated (\S+ \S+) of \1 including warm-up/m);
 });

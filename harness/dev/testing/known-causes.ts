@@ -7,7 +7,7 @@ import { createTestFolder, writeTestFiles } from './projects.ts';
 const TEMPLATE = readFileSync(new URL('../../app/cli/templates/heartbeat.mjs', import.meta.url), 'utf8');
 /** Fewer heartbeats make the long trials cheaper. */
 export const HEALTHY = TEMPLATE.replace('interval: 500,', 'interval: 5000,');
-const FLAGS = ['--simulate', '--jobs', '1', '--out', 'out', '--reporter', 'terminal,json'];
+const FLAGS = ['--simulate', '--jobs', '1', '--out', 'out', '--reporter', 'terminal,json', '--verbose'];
 export const SCHEDULE_RETRY = 'function scheduleRetry() {';
 export const OLD_CRASH = 'client:crash:it.mjs:the-old-crash';
 export const NEW_CRASH = 'client:crash:it.mjs:a-new-crash';

@@ -55,7 +55,8 @@ async function read() {
 export const client = () => void read();`;
 
 test('the attempts of an offline page are counted, and its advice is for a stream', async () => {
-  const { failure } = await run(streamWithLimit(4), 'offline');
+  const { failure, line } = await run(streamWithLimit(4), 'offline');
+  expect(line).toContain('setTimeout(wake');
   expect(failure.diagnosis.rule).toBe('attempts-run-out');
   expect(failure.diagnosis.evidence).toContain('After 3 failed attempts');
   const never = await run(streamWithLimit(1), 'offline');

@@ -1,12 +1,8 @@
-/**
- * Decides which warnings are only advice. Without `--verbose`, a terminal names their scenarios in one line.
- */
+/** Decides which warnings are only advice. Without `--verbose`, a suite only counts them. */
 
 import type { Defect } from '../../../harness/base/result/defects.ts';
 import type { Failure, Symptom } from '../../../harness/base/result/failure.ts';
 import type { Result } from '../../../harness/base/result.ts';
-import { listFailuresOfScenario } from '../../explained.ts';
-import { createTextBlock, type ReportBlock } from '../../model.ts';
 
 /** The symptoms that can count as advice. Any other, such as a client that stays down, is shown in full. */
 const ADVISED_SYMPTOMS: readonly (Symptom['kind'] | Defect)[] = [
@@ -26,13 +22,4 @@ export function isAdvice(
   )
     return false;
   return checks.every(({ scenario }) => scenarios.find(({ id }) => id === scenario)?.isAdvice);
-}
-
-export function buildAdviceBlocks(result: Result): ReportBlock[] {
-  const advised = result.scenarios.filter((scenario) =>
-    listFailuresOfScenario(result, scenario).some((failure) => isAdvice(result, failure)),
-  );
-  if (advised.length === 0) return [];
-  const names = [...new Set(advised.map(({ name }) => name))];
-  return [{ ...createTextBlock(`Advice, which --verbose shows: ${names.join(', ')}.`), isDigest: true }];
 }

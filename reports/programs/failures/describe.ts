@@ -76,6 +76,10 @@ export function listStackFacts({ stack = [] }: Failure): LabelledValue[] {
 
 /** Lists the violated checks of the scenario that is shown, and names the other scenarios. */
 export function listViolationFacts(result: Result, failure: Failure): LabelledValue[] {
+  return [...listCheckFacts(result, failure), ...listOtherScenarioFacts(result, failure)];
+}
+
+export function listCheckFacts(result: Result, failure: Failure): LabelledValue[] {
   const scenario = getFailureScenario(result, failure);
   const own = scenario.checks.filter(({ row, condition }) =>
     failure.checks.some(
@@ -85,11 +89,10 @@ export function listViolationFacts(result: Result, failure: Failure): LabelledVa
   // An endless suspicion only invalidates a threshold. Another check says which connection was missing.
   const telling = own.filter(({ endless }) => !endless);
   const descriptions = new Set((telling.length > 0 ? telling : own).map(describeViolation));
-  const facts = [...descriptions].map((text, i): LabelledValue => [i === 0 ? 'check' : '', text]);
-  return [...facts, ...listOtherScenarioFacts(result, failure)];
+  return [...descriptions].map((text, i) => [i === 0 ? 'check' : '', text]);
 }
 
-export function listOtherScenarioFacts({ scenarios }: Result, failure: Failure): LabelledValue[] {
+function listOtherScenarioFacts({ scenarios }: Result, failure: Failure): LabelledValue[] {
   const others = scenarios.filter(
     ({ id }) => id !== failure.scenario && failure.checks.some((check) => check.scenario === id),
   );

@@ -26,12 +26,7 @@ const { diagnosis: _, ...UNDIAGNOSED } = SAMPLE_FAILURE;
 describe('the terminal', () => {
   test('shows a failure in place of its check', async () => {
     expect((await render(RUN, 'terminal')).split('\n')).toEqual([
-      '1 scenario: 1 failed.',
       'FAIL  silent: the client missed a dead server  (src/client.js:10:5)',
-      '  cause     A close waits.',
-      '  evidence  Nobody answered.',
-      '  fix       Destroy the socket.',
-      '  check     it was late',
       '',
       '      time, s  client                  server',
       '       -0.001  <---------------------- sends ping',
@@ -47,12 +42,15 @@ describe('the terminal', () => {
       '      10|   ws.close();',
       '        |      ^',
       '',
+      '  cause     A close waits.',
+      '  evidence  Nobody answered.',
+      '  fix       Destroy the socket.',
+      '  check     it was late',
       '  note       Not shown: client2.',
       '  reproduce  flatline run silent',
       '  explain    flatline explain r1',
       '',
-      '✗ silent: the client missed a dead server  (src/client.js:10:5)',
-      '1 scenario: 1 failed.',
+      'FAIL  1 scenario: 1 failed.',
     ]);
   });
 
@@ -68,21 +66,18 @@ describe('the terminal', () => {
     const scenarios = ['silent', 'sleep', 'frozen'].map((name) => buildConnectionScenario(name, {}));
     const text = await render(buildRunWithFailures([{ ...SAMPLE_FAILURE, checks }], scenarios), 'terminal');
     expect(text.match(/^.*(FAIL |sleep|reproduce).*$/gm)).toEqual([
-      'FAIL  silent: the client missed a dead server  (src/client.js:10:5)',
-      '  also in   sleep',
+      'FAIL  frozen',
+      '  reproduce  flatline run frozen',
+      'FAIL  A close waits.  (silent and 1 more scenario)',
       '  reproduce  flatline run silent',
-      '  FAIL  frozen  it was late',
-      'reproduce  flatline run frozen',
+      'FAIL  2 causes in 3 scenarios: 3 failed.',
     ]);
   });
 
-  test('keeps the cause and the line when it is quiet, and for a warning', async () => {
-    const scenario = buildConnectionScenario('silent', { level: 'warn' });
-    const warned = buildRunWithFailures([{ ...SAMPLE_FAILURE, level: 'warn' }], [scenario]);
-    for (const text of [await render(RUN, 'terminal', { quiet: true }), await render(warned, 'terminal')]) {
-      expect(text).toMatch(/\(src\/client\.js:10:5\)\n {2}cause +A close waits\./);
-      expect(text).not.toMatch(/time, s|❯/);
-    }
+  test('keeps the cause and the line when it is quiet', async () => {
+    const text = await render(RUN, 'terminal', { quiet: true });
+    expect(text).toMatch(/\(src\/client\.js:10:5\)\n {2}cause +A close waits\./);
+    expect(text).not.toMatch(/time, s|❯/);
   });
 
   test('shows the faults of a shrunk failure in its block only', async () => {
@@ -110,7 +105,7 @@ describe('the terminal', () => {
     const text = await render(buildRunWithFailures([SAMPLE_FAILURE], [{ ...scenario, rows }]), 'terminal');
     const headline = `FAIL  silent › ${SAMPLE_FAILURE.row}: the client missed a dead server  (src/client.js:10:5)`;
     expect(text.match(/^FAIL.*/gm)).toEqual([headline, headline]);
-    expect(text.split('\n').at(-1)).toBe(headline);
+    expect(text.lastIndexOf(headline)).toBeGreaterThan(text.indexOf('reproduce'));
     expect(text).not.toContain('silent.yaml');
   });
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { notJudged } from '../../../harness/judge/scoring/rules/outcome.ts';
 import { describeUncheckedRule } from '../../../harness/judge/scoring/rules/unchecked.ts';
 import { createTextBlock } from '../../model.ts';
-import { buildHeldRuleBlocks, buildUnjudgedRuleBlocks } from './held-rules.ts';
+import { buildHeldRuleBlocks } from './held-rules.ts';
 
 function buildScenario(label: string, unchecked: Record<string, string>, overrides = {}) {
   const uncheckedRules = Object.entries(unchecked).map(([name, reason]) =>
@@ -12,7 +12,7 @@ function buildScenario(label: string, unchecked: Record<string, string>, overrid
 }
 
 function expectLines(scenarios: object[], lines: string[]): void {
-  const blocks = buildHeldRuleBlocks({ scenarios }).filter(({ isDigest }) => !isDigest);
+  const blocks = buildHeldRuleBlocks({ scenarios });
   expect(blocks).toMatchObject(lines.map((line) => createTextBlock(line)));
 }
 
@@ -118,15 +118,4 @@ test('suspicion-ends did not hold if another check reports a suspicion that neve
     [healthy, buildScenario('gossip', {}, { checks: [failed] })],
     ['Rules that held: suspicion-ends'],
   );
-});
-
-test.each([
-  [['no-leak', 'no-storm'], 'no-leak, no-storm'],
-  [['no-leak', 'no-storm', 'one-connection', 'session-restored'], '4 rules'],
-])('without --verbose, the unjudged rules %j take one line', (names, shown) => {
-  const uncheckedRules = names.map((name) => ({ name, row: 'feed', reason: 'no-reconnect' }));
-  const scenarios = [{ name: 'idle', rows: [{ label: 'feed', metrics: {} }], checks: [], uncheckedRules }];
-  expect(buildUnjudgedRuleBlocks({ scenarios }).filter(({ more }) => !more)).toMatchObject([
-    { text: `Not judged: ${shown}. --verbose says why.` },
-  ]);
 });

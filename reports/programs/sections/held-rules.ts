@@ -29,9 +29,6 @@ const OVERLAP_WORDS = {
   },
 } as const;
 
-/** The narrowest report has this width. */
-const MAX_DIGEST_CHARACTERS = 80;
-
 export function buildHeldRuleBlocks(result: Result): ReportBlock[] {
   const { scenarios } = result;
   const exercised = new Set(scenarios.flatMap(({ heldRules = [] }) => heldRules.map(({ name }) => name)));
@@ -66,10 +63,10 @@ function mayHideTrustViolation({ checks, heldRules = [] }: ScenarioResult): bool
   );
 }
 
-/** Returns two blocks: the unjudged rules, grouped by remedy, and one line for reports that hide details. */
+/** Lists the unjudged rules, grouped by remedy. */
 export function buildUnjudgedRuleBlocks({ scenarios, skipped = [] }: Result): ReportBlock[] {
-  const rules = listNeverJudgedConnectionRules(scenarios);
-  if (rules.length === 0 || showsOnlyLeadership(scenarios)) return [];
+  const rules = listUnjudgedRules({ scenarios });
+  if (rules.length === 0) return [];
   const labels = new Set(scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
   const scenarioNames = scenarios.map(({ name }) => name);
   const skippedNames = skipped.filter(({ notRun }) => !notRun).map(({ name }) => name);
@@ -77,18 +74,11 @@ export function buildUnjudgedRuleBlocks({ scenarios, skipped = [] }: Result): Re
   const groups = [
     ...Map.groupBy(rules, (rule) => describeWhatWouldJudge(rule, scenarioNames, skippedNames, canSimulate)),
   ].map(([remedy, group]) => `${nameRules(group, labels.size)} (${remedy})`);
-  return [
-    { kind: 'text', text: `Not judged: ${groups.join('; ')}`, more: true },
-    { kind: 'text', text: formatDigest(rules), isDigest: true },
-  ];
+  return [{ kind: 'text', text: `Not judged: ${groups.join('; ')}`, more: true }];
 }
 
-function formatDigest(rules: readonly UncheckedRule[]): string {
-  const names = [...new Set(rules.map(({ name }) => name))];
-  const listeners = rules.some(({ reason }) => reason === 'listeners-not-reached') ? 'listeners, and ' : '';
-  const format = (listed: string): string => `Not judged: ${listeners}${listed}. --verbose says why.`;
-  const named = format(names.join(', '));
-  return named.length <= MAX_DIGEST_CHARACTERS ? named : format(pluralize(names.length, 'rule'));
+export function listUnjudgedRules({ scenarios }: Pick<Result, 'scenarios'>): UncheckedRule[] {
+  return showsOnlyLeadership(scenarios) ? [] : listNeverJudgedConnectionRules(scenarios);
 }
 
 /** Names the configurations of a rule only if it was judged for others. */

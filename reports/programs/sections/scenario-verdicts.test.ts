@@ -92,7 +92,7 @@ test('lost writes lead the report, and stand next to the verdict of their scenar
     buildWithWrites('split', 361, 'pass'),
     buildWithWrites('crash', 2, 'fail'),
   );
-  const files = await renderReportFiles(buildRunReport(run), ['terminal']);
+  const files = await renderReportFiles(buildRunReport(run), ['terminal'], { verbose: true });
   expect(files['stdout']!.replaceAll(/\s+/g, ' ')).toContain(
     [
       '363 of 1616 acknowledged writes were lost in split and crash. 4 scenarios: 2 failed, 1 warned, 1 passed.',
@@ -113,7 +113,7 @@ test('lost writes lead the report, and stand next to the verdict of their scenar
   ]);
 });
 
-test('failures come first with their reason and hint, and again at the end', async () => {
+test('the scenarios that did not pass have their reason and hint, the worst last', async () => {
   const run = buildRun(
     IDLE,
     buildScenario('stall', { verdict: 'pass' }, { level: 'warn' }),
@@ -131,25 +131,26 @@ test('failures come first with their reason and hint, and again at the end', asy
   const skipped = [{ id: 'sends', title: 'sends', name: 'sends', reason: 'it cannot send' }];
   const files = await renderReportFiles(buildRunReport({ ...run, skipped }), ['terminal']);
   expect(files['stdout']!.split('\n')).toEqual([
-    '7 scenarios: 1 failed, 1 invalid, 1 known to fail, 1 warned, 2 passed, 1 skipped.',
-    '  FAIL     silent  it was late',
-    '                   Look at silent.',
-    '  INVALID  busy    the host was busy',
-    '  KNOWN    slow    missed <= 0: 1',
-    '  WARNING  stall   it was late',
-    '                   Look at stall.',
-    '',
-    'detection time in idle  observer 300 ms',
-    '',
-    'fixed passed: remove it from the known failures.',
-    '',
     'Skipped sends: it cannot send',
+    'fixed passed: remove it from the known failures.',
+    'KNOWN  slow: missed <= 0',
+    '--verbose shows 1 more note.',
     '',
-    'reproduce  flatline run silent',
+    'WARNING  stall',
+    '  check      it was late',
+    '  hint       Look at stall.',
+    '  reproduce  flatline run stall',
     '',
-    '✗ busy: the host was busy',
-    '✗ silent: it was late',
-    '7 scenarios: 1 failed, 1 invalid, 1 known to fail, 1 warned, 2 passed, 1 skipped.',
+    'INVALID  busy',
+    '  reason     the host was busy',
+    '  reproduce  flatline run busy',
+    '',
+    'FAIL  silent',
+    '  check      it was late',
+    '  hint       Look at silent.',
+    '  reproduce  flatline run silent',
+    '',
+    'FAIL  3 causes in 7 scenarios: 1 failed, 1 invalid, 1 known to fail, 1 warned, 2 passed, 1 skipped.',
   ]);
 });
 
@@ -188,13 +189,13 @@ test('if idle fails, no other scenario of the suite passes or keeps its hint', a
   expect(files['junit.xml']!.match(/<skipped message="[^"]*"/g)).toEqual([
     '<skipped message="INCONCLUSIVE: a pass proves nothing while idle fails"',
   ]);
-  expect(files['stdout']!.split('\n').slice(0, 6)).toEqual([
-    '4 scenarios: 2 failed, 1 inconclusive, 1 passed.',
-    '  FAIL          idle    it was late',
-    '                        Look at idle.',
-    '  FAIL          jitter  it was late',
-    '                        Fix idle first.',
-    '  INCONCLUSIVE  silent  a pass proves nothing while idle fails',
+  expect(files['stdout']!.match(/^(?:[A-Z]+ .*| {2}hint .*)$/gm)).toEqual([
+    'INCONCLUSIVE  silent',
+    'FAIL  jitter',
+    '  hint       Fix idle first.',
+    'FAIL  idle',
+    '  hint       Look at idle.',
+    'FAIL  3 causes in 4 scenarios: 2 failed, 1 inconclusive, 1 passed.',
   ]);
 });
 
@@ -217,7 +218,7 @@ test.each<[Partial<CheckResult>, Partial<CheckResult>, string]>([
   expect(scenarios.map((scenario) => scenario.hint)).toEqual(['Look at silent.', hint]);
 });
 
-test('a project that all scenarios share is not repeated, and warnings follow the verdicts', async () => {
+test('a project that all scenarios share is not repeated', async () => {
   const inProject = (name: string, project: string): ScenarioResult => ({
     ...buildScenario(name, { verdict: 'pass' }),
     project,
@@ -228,12 +229,9 @@ test('a project that all scenarios share is not repeated, and warnings follow th
   const warnings = [{ id: 'repeated-trials', message: '1 trial had to be repeated', advice: 'look' }];
 
   expect(await render(inProject('idle', 'chat'), { ...inProject('silent', 'chat'), warnings })).toEqual([
-    '2 scenarios: 2 passed.',
-    'detection time in idle  observer 300 ms',
-    '',
     'WARNING  in silent, 1 trial had to be repeated; look.',
-    '',
-    '2 scenarios: 2 passed.',
+    'detection time in idle  observer 300 ms',
+    'PASS  2 scenarios: 2 passed.',
   ]);
   expect(await render(inProject('idle', 'chat'), inProject('idle', 'feed'))).toContain(
     'detection time in chat › idle  observer 300 ms',

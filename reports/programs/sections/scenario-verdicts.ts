@@ -62,19 +62,19 @@ export function buildVerdictListBlocks(run: Result): ReportBlock[] {
 
 /** Builds a block for each scenario that did not pass for a reason that no failure explains. */
 export function buildUnexplainedVerdictBlocks(result: Result): ReportBlock[] {
-  return listUnexplainedVerdicts(result).map(buildVerdictBlock);
+  return listUnexplainedVerdicts(result).map((judged) => buildVerdictBlock(judged));
 }
 
-export function buildVerdictBlock(judged: ScenarioVerdict): ReportBlock {
+export function buildVerdictBlock(judged: ScenarioVerdict, title = judged.scenario.title): ReportBlock {
   const { scenario, verdict, check } = judged;
-  const hint = check?.verdict === 'fail' && !check.known ? formatHint(scenario) : undefined;
+  const hint = findHint(judged);
   const facts: LabelledValue[] = [[check ? 'check' : 'reason', describeReason(judged)]];
   if (hint !== undefined) facts.push(['hint', hint]);
   facts.push(['reproduce', { text: scenario.again, code: true }]);
   return {
     kind: 'details',
     verdict: VERDICT_TONES[verdict],
-    summary: verdict === 'KNOWN' ? `${scenario.title} (known failure)` : scenario.title,
+    summary: verdict === 'KNOWN' ? `${title} (known failure)` : title,
     open: true,
     blocks: [{ kind: 'facts', facts, verdict: VERDICT_TONES[verdict] }],
   };
@@ -132,12 +132,16 @@ export function omitSharedProject(result: Result): Result {
 }
 
 function describeVerdict(judged: ScenarioVerdict, width: number): LabelledValue[] {
-  const { scenario, verdict, check } = judged;
+  const { scenario, verdict } = judged;
   const reason = describeReason(judged);
-  const hint = check?.verdict === 'fail' && !check.known ? formatHint(scenario) : undefined;
+  const hint = findHint(judged);
   const lines: LabelledValue[] = [[`${verdict.padEnd(width)}  ${scenario.title}`, reason]];
   if (hint !== undefined) lines.push(['', hint]);
   return lines;
+}
+
+export function findHint({ scenario, check }: ScenarioVerdict): string | undefined {
+  return check?.verdict === 'fail' && !check.known ? formatHint(scenario) : undefined;
 }
 
 export function describeReason({ scenario, check, loss }: ScenarioVerdict): string {

@@ -1,4 +1,5 @@
 /** Shows how much virtual time has been simulated, and how much faster than real time. */
+import { getVerdictTone } from '../../../../reports/verdict-lines.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { EndedScenario, SearchProgress } from '../../../base/progress.ts';
@@ -28,6 +29,7 @@ export function createSimulationProgress(
   let start: Ms = 0;
   let completed = 0;
   let variants = 0;
+  let failedScenarios = 0;
   let reached: () => Ms = () => 0;
   let started = false;
   const searches = new Map<string, SearchProgress>();
@@ -35,9 +37,11 @@ export function createSimulationProgress(
     const passed = reached();
     const speed = Math.round(passed / Math.max(1, performance.now() - start));
     const trials = count > 1 ? `, ${completed} of ${count} trials` : '';
+    const failed =
+      failedScenarios > 0 && scenarios.length > 1 ? `, ${pluralize(failedScenarios, 'scenario')} failed` : '';
     // The simulated time leaves out the variants of a search, which makes the speed meaningless.
     const searched = variants > 0 ? `${pluralize(variants, 'variant')} tried` : `${speed}× real time`;
-    return `simulated ${formatDurationSpaced(passed)} of ${formatDurationSpaced(total)} including warm-up${trials}, ${searched}`;
+    return `simulated ${formatDurationSpaced(passed)} of ${formatDurationSpaced(total)} including warm-up${trials}${failed}, ${searched}`;
   };
   const line = new ProgressLine(terminal, () =>
     isTimed ? describeSearches([...searches.values()]) : describeSimulation(),
@@ -67,9 +71,11 @@ export function createSimulationProgress(
     },
     judged: (ended) => {
       dropRemainingTrials(ended);
-      // A suite for detectors ends within seconds, with the same verdicts.
-      const isQuick = ended.kind === 'scored' && ended.scenario.isTimedForDetector;
-      if (!isQuick || terminal.verbose) line.logVerdict(ended);
+      if (getVerdictTone(ended) === 'fail') failedScenarios++;
+      // A suite soon ends with the same verdicts, and states each cause once.
+      const isOfSuite =
+        ended.scenario.virtualTime || (ended.kind === 'scored' && ended.scenario.isTimedForDetector);
+      if (!isOfSuite || terminal.verbose) line.logVerdict(ended);
     },
     cutShort: (scenario, early, reproduceCommand) =>
       line.log(formatEarlyStop(scenario, early, reproduceCommand)),

@@ -258,7 +258,9 @@ async function resolveRealSystem(
     const slowest = 2 * getPromise(pattern);
     const slips = formatConnectionFileWarnings(basename(file!), system.connection.slips ?? [], names);
     const measured = pattern.setup?.measured && createSettingsNotice(pattern.setup);
-    const warnings = [...common.warnings, ...slips, ...(measured ? [`${label}: ${measured.message}`] : [])];
+    // If the settings could not be measured, the report warns of that.
+    const settings = measured?.id === 'measured-settings' ? [`${label}: ${measured.message}`] : [];
+    const warnings = [...common.warnings, ...slips, ...settings];
     return { ...common, warnings, realSystem, model: undefined, members, slowest };
   }
   const { run } = system;

@@ -5,13 +5,23 @@ import type { EventLogIndex, TimerHistory, TimeWindow } from '../log-index.ts';
 import { MAX_DEFERRAL_MS } from './drop.ts';
 
 type Attempt = EventOfKind<'connect' | 'open'>;
+type OfflineFailure = EventOfKind<'failed-offline'>;
+
+/** A browser that is offline fails an attempt within this time. */
+const MAX_OFFLINE_FAILURE_DELAY_MS: Ms = 10;
 
 /**
  * Follows the timers before an attempt back to the one that a loss set, and skips those that only defer work.
  * If no loss began the chain, returns the timer in whose callback the attempt began.
  */
-export function findRetryTimer(index: EventLogIndex, attempt: Attempt): TimerHistory | undefined {
-  const last = index.getTriggeringTimer(attempt);
+export function findRetryTimer(
+  index: EventLogIndex,
+  attempt: Attempt | OfflineFailure,
+): TimerHistory | undefined {
+  const last =
+    attempt.kind === 'failed-offline'
+      ? findTimerBeforeFailure(index, attempt)
+      : index.getTriggeringTimer(attempt);
   if (!last?.parent) return last;
   const chain = [last];
   for (let timer = last; !isSetAtLoss(index, timer); ) {
@@ -33,6 +43,18 @@ export function findAttemptOfTimer(index: EventLogIndex, timer: TimerHistory, at
     const isWaitOfStart = last?.line === waitOfStart?.line && last?.set.delay === waitOfStart?.set.delay;
     return last?.parent === timer && isWaitOfStart;
   });
+}
+
+/** The log has only the end of such an attempt, so a timer counts only if no other fired just before it. */
+function findTimerBeforeFailure(
+  index: EventLogIndex,
+  { node, at }: OfflineFailure,
+): TimerHistory | undefined {
+  const [fired, other] = index.list('timer-fired', node, {
+    after: at - MAX_OFFLINE_FAILURE_DELAY_MS,
+    until: at,
+  });
+  return fired && !other ? index.getChangedTimer(fired) : undefined;
 }
 
 function isSetAtLoss(index: EventLogIndex, { set }: TimerHistory): boolean {

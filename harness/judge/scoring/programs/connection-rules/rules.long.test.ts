@@ -31,7 +31,7 @@ test('a crash shows its stack, lets the other scenarios run, and can be accepted
   writeFileSync(join(cwd, 'thrower.mjs'), HEALTHY_SOURCE.replace(ON_CLOSE, `${ON_CLOSE}\n${thrower}`));
   const args = ['run', 'reset-mid-ping', 'idle', '--system', './thrower.mjs', ...SIMULATE];
 
-  const { exitCode, stdout } = await flatline(args, { cwd });
+  const { exitCode, stdout } = await flatline([...args, '--verbose'], { cwd });
   expect(exitCode).toBe(1);
   expect(listFailures(cwd)).toEqual(['fail reset-mid-ping']);
   expect(listVerdicts(cwd, 'idle')).toEqual(['pass']);
