@@ -13,4 +13,4 @@ phases:
       - { fault: partition, kind: drop, from: n1, to: all, at: 1s, for: 5s }
       - { fault: partition, kind: drop, from: n2, to: all, at: 16s, for: 5s }
       - { fault: partition, kind: drop, from: n3, to: all, at: 31s, for: 5s }
-trials: 3
+trials: 4

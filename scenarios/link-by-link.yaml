@@ -11,4 +11,4 @@ phases:
       - { fault: partition, kind: drop, from: n1, to: n2, ways: both, at: 1s, for: 15s }
       - { fault: partition, kind: drop, from: n1, to: n3, ways: both, at: 31s, for: 15s }
       - { fault: partition, kind: drop, from: n2, to: n3, ways: both, at: 61s, for: 15s }
-trials: 3
+trials: 5
