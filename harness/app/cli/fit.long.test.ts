@@ -33,7 +33,9 @@ test('a preset offers the command that fits, whose settings can be pasted', asyn
     'cassandra',
   ]);
   expect(tuning).toEqual({ seed: 1_000_042, trials: 8, scenarios: 1 });
-  expect(fitted.text).toMatch(/ Best: fixed, chen and 3 more, which tie.*Choose the fixed timeout/);
+  expect(fitted.text).toMatch(
+    / Best within 100 false positives per link-hour: fixed, chen and 3 more, which tie.*Choose the fixed timeout/,
+  );
   await flatline(['report', 'out/latest', '--figure', 'tradeoff', '-o', 'chart.svg'], { cwd });
   expect(
     readFileSync(join(cwd, 'chart.svg'), 'utf8').match(/class="mark-line/g).length,
