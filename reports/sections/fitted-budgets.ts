@@ -19,6 +19,7 @@ import {
   defineNumberColumn,
   defineTextColumn,
   type ReportBlock,
+  type ReportLength,
   type TableBlock,
   type TableCell,
 } from '../model.ts';
@@ -48,8 +49,11 @@ export function buildLooserBudgetWarnings(main: ScenarioGroup): ReportBlock[] {
   );
 }
 
-/** Returns nothing unless the group was fitted to several budgets. */
-export function buildFittedBudgetTables(main: ScenarioGroup): TableBlock[] {
+/**
+ * Returns nothing unless the group was fitted to several budgets.
+ * @param length `brief` leaves out what the first and the last line of a screen say
+ */
+export function buildFittedBudgetTables(main: ScenarioGroup, length: ReportLength = 'full'): TableBlock[] {
   const groups = listGroupsByFittedBudget(main);
   if (groups.length === 0) return [];
   const settings = groups.flatMap((group) => {
@@ -59,10 +63,13 @@ export function buildFittedBudgetTables(main: ScenarioGroup): TableBlock[] {
   const defaults = summarizeDefaults(main).map((configuration) => ({ group: main, configuration }));
   const isWinner = ({ group, configuration }: SettingAtBudget): boolean =>
     findWinningConfigurations(group).includes(configuration);
+  const isFull = length === 'full';
   const notes = [
     ...new Set(groups.flatMap((group) => buildBudgetFootnotes(group.configurations, group))),
-    `Observed: ${formatObservedLinkTime(main.observedTime, main.rateUnit)}.`,
-    ...groups.flatMap(describeWinners),
+    ...(isFull ? [`Observed: ${formatObservedLinkTime(main.observedTime, main.rateUnit)}.`] : []),
+    ...groups
+      .filter((group) => isFull || formatGroupBudget(group) !== formatGroupBudget(main))
+      .flatMap(describeWinners),
   ];
   return [
     buildTable<SettingAtBudget>(
@@ -80,9 +87,9 @@ export function buildFittedBudgetTables(main: ScenarioGroup): TableBlock[] {
         defineTextColumn('ruled out by', ({ configuration }) => describeDisqualification(configuration)),
       ],
       {
-        title: [main.title, 'At each budget'].filter(Boolean).join(': '),
+        ...((isFull || main.title) && { title: [main.title, 'At each budget'].filter(Boolean).join(': ') }),
         markOf: (setting) => (isWinner(setting) ? 'winner' : undefined),
-        notes: [notes.join(' ')],
+        notes: notes.length > 0 ? [notes.join(' ')] : [],
       },
     ),
   ];

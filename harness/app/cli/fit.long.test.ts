@@ -166,7 +166,7 @@ test('several budgets get the settings and winners of separate fits, from one re
   expect(result.findings).toEqual(strict.result.findings);
   expect(stderr.match(/on \d+ simulated trials/g)).toEqual(strict.stderr.match(/on \d+ simulated trials/g));
   for (const argument of [loose, both].flatMap(listArguments)) expect(text).toContain(argument);
-  expect(text).toMatch(/Best at 1,?000\/h: fixed.* Best at 30\/h: fixed/);
+  expect(text).toMatch(/Best at 1,?000\/h: fixed.* Best within 30 false positives per link-hour: fixed/);
 
   await flatline(['report', 'out/latest', '--reporter', 'html'], { cwd });
   const page = readFileSync(join(cwd, 'out/latest/report.html'), 'utf8');
