@@ -93,7 +93,7 @@ function placeBudgetCaption({ view, frame, placer, isSmall }: ScatterDrawingCont
   const { budget, budgetCaption = 'budget' } = view;
   if (budget === undefined || isSmall || budget < frame.y.values[0] || budget > frame.y.values[1]) return [];
   const line = toPixelPosition(frame, 1, budget).y;
-  const places = [line - 3, line + 18].flatMap((y) => [
+  const places = [line - 4, line + 18].flatMap((y) => [
     { x: frame.width - 4, y, align: 'right' as const },
     { x: 4, y, align: 'left' as const },
   ]);

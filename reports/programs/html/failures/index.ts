@@ -8,7 +8,7 @@ import type {
 import { isConnectionRun } from '../../../../harness/base/result/subject.ts';
 import type { Result, ScenarioResult } from '../../../../harness/base/result.ts';
 import { getFailureAnchor } from '../../../anchors.ts';
-import { renderFactList } from '../../../html/blocks.ts';
+import { renderCopyableCode, renderFactList } from '../../../html/blocks.ts';
 import { type Html, html, renderInlineCode } from '../../../html/markup.ts';
 import {
   formatFailureSubject,
@@ -62,7 +62,7 @@ function renderFailure(result: Result, failure: Failure, isOpen: boolean, initia
     ? html`<p><strong>${renderInlineCode(diagnosis.cause)}</strong> ${renderInlineCode(diagnosis.evidence)}</p><p><b>Fix:</b> ${renderInlineCode(diagnosis.fix)}</p>`
     : html`<p>flatline found no known cause in this timeline.</p>${renderFactList(listDiagnosisFacts(result, { ...failure, stack: [] }))}`;
   return html`<details class="failure"${isOpen && html` open`}><summary><h2>${renderBadge(failure)} <span class="subject">${formatFailureSubject(result, failure)}:</span> ${renderInlineCode(headline)}</h2></summary>
-<div class="body" id="${id}"><div class="diagnosis">${explanation}<p><b>Reproduce:</b> <code>${failure.reproduce}</code></p></div>
+<div class="body" id="${id}"><div class="diagnosis">${explanation}<p><b>Reproduce:</b> ${renderCopyableCode(failure.reproduce)}</p></div>
 ${location && renderSource(location)}
 ${renderTimeline(shownTimeline, getFailureScenario(result, failure), id.slice(0, -1))}
 ${renderFactList(facts)}</div></details>`;
