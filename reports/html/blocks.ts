@@ -26,7 +26,7 @@ ${facts.length > 0 && html`<footer><h2>About this report</h2>${renderFactList(fa
 }
 
 /** Headlines with more characters than this are set in a smaller font. */
-export const MAX_LARGE_HEADLINE_CHARS = 80;
+const MAX_LARGE_HEADLINE_CHARS = 80;
 
 export function renderHeadline(headline: string): Html {
   return html`<h1${headline.length > MAX_LARGE_HEADLINE_CHARS && html` class="long"`}>${renderWithUnbrokenNames(headline)}</h1>`;

@@ -99,3 +99,8 @@ export function installContractPolyfills(): void {
 export function isConnectionFile(): boolean {
   return false;
 }
+
+/** An exercise has no scenario of the package. */
+export function shortenBuiltInLocation(where: string): string {
+  return where;
+}

@@ -61,10 +61,13 @@ function listNames(text: string | null | undefined): string[] {
 }
 
 /** Reads what each part of a page says once the reader has pressed two buttons. */
-function readPage(html: string, budgetIndex: number, intervalIndex: number) {
-  const { document } = new Window();
+async function readPage(html: string, budgetIndex: number, intervalIndex: number) {
+  const window = new Window();
+  const { document } = window;
   // The advice for every choice is read, not only for a selected one.
-  document.body.innerHTML = /<main.*<\/main>/s.exec(html)![0].replaceAll(/(?<=<\/?)template/g, 'aside');
+  document.body.innerHTML = /<main.*(?=<section aria-labelledby="trust:")/s
+    .exec(html)![0]
+    .replaceAll(/(?<=<\/?)template/g, 'aside');
   const all = (selector: string) => [...document.querySelectorAll(selector)];
   const hidden = `.per-budget:not(.b${budgetIndex}), [data-interval]:not([data-interval="${intervalIndex}"])`;
   for (const element of all(hidden)) element.remove();
@@ -73,7 +76,7 @@ function readPage(html: string, budgetIndex: number, intervalIndex: number) {
       .map(({ textContent }) => textContent)
       .join('\n');
   const title = readText('.choice h1, .choice .title');
-  return {
+  const page = {
     title,
     statement: readText('.choice :is(h1, .title, .lead):not(.intervals)'),
     /** The names that the title gives as the best, without the rival that it compares them with. */
@@ -89,6 +92,8 @@ function readPage(html: string, budgetIndex: number, intervalIndex: number) {
       ]),
     ),
   };
+  await window.happyDOM.close();
+  return page;
 }
 
 test.each([...Array(DRAWS).keys()])('the parts of the page agree on drawn run %i', async (seed) => {
@@ -96,7 +101,7 @@ test.each([...Array(DRAWS).keys()])('the parts of the page agree on drawn run %i
   const html = await htmlOf(run);
   for (const [budgetIndex, budget] of BUDGETS.entries()) {
     for (const [intervalIndex, { rows }] of run.scenarios.entries()) {
-      const page = readPage(html, budgetIndex, intervalIndex);
+      const page = await readPage(html, budgetIndex, intervalIndex);
       const { best, ringed, highlighted, overhead, advice } = page;
       const context = JSON.stringify({ budget, intervalIndex, ...page, advice: [...advice] }, null, 1);
       const [first] = highlighted;
@@ -140,7 +145,7 @@ const LATER_STEPS = [500, 50, 5, 0.5, 0].map((rate, i) => ({ ...STEPS[i]!, false
 test('a budget changes no verdict, and lets nothing win that failed a check', async () => {
   const html = await htmlOf(buildRun({ 100: STEPS }, 'fixed timeout=1s'));
   expect(html.match(/<h1.*?>\w+/g)).toEqual([expect.stringMatching(/>FAIL$/)]);
-  expect(readPage(html, 0, 0).highlighted).toEqual(['fixed 2s']);
+  expect((await readPage(html, 0, 0)).highlighted).toEqual(['fixed 2s']);
 });
 
 describeInChromium((openPage) => {
