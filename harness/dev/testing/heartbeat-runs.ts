@@ -24,8 +24,8 @@ export async function simulate(cwd: string, args: readonly string[], system = '.
   return { ...printed, readScenarios: () => readLatestResult(cwd).scenarios };
 }
 
-/** The scenarios that need a page, close() or an offered function, none of which the subject has. */
-const INAPPLICABLE = /^(hidden|page-|offline|call-|close-|(client|server)-close)/;
+/** The scenarios that need a page, a stream, close() or an offered function, none of which the subject has. */
+const INAPPLICABLE = /^(hidden|page-|offline|half-event|call-|close-|(client|server)-close)/;
 
 /** Runs the suite `connection` without the scenarios in `leftOut`. */
 export async function expectHealthyPassesSuite(leftOut: readonly string[]): Promise<void> {

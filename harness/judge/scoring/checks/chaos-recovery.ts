@@ -14,7 +14,7 @@ import {
 } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { followsCall } from '../programs/calls.ts';
-import { isLossExcused, listExcusedAbsences } from '../programs/excused-losses.ts';
+import { isLossExcused, listAllowedAbsences } from '../programs/excused-losses.ts';
 import { lacksLoggedTrust } from '../programs/logged-trust.ts';
 import { findSilencing } from '../programs/silences.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
@@ -37,7 +37,7 @@ export function judgeChaosRecovery(
     // An end of a connection needs a connection, whichever end gave up the last one.
     const watched = (reportsConnections ? undefined : truth.watched) ?? [tail];
     const suspected = intersectSpans(opinion.spans('suspect', tail.from, tail.until), watched);
-    const planned = listExcusedAbsences(trial, observation);
+    const planned = listAllowedAbsences(trial, observation);
     const [wrong] = subtractSpans(suspected, planned);
     if (!wrong) continue;
     const { from: peer, to: observer } = observation.link;

@@ -3,7 +3,7 @@
  * that the recovery limit adds to a scenario, which tests only whether a client comes back and stays.
  */
 import { endsStreamsMidEvent } from '../../../base/effects.ts';
-import { type Link, linkName, type Ms } from '../../../base/model/cluster.ts';
+import { type Link, linkName, type Ms, type NodeId } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
@@ -80,7 +80,7 @@ export function isLossExcused(trial: RecordedTrial, link: Link, lostAt: Ms): boo
 
 /**
  * Each span lasts from an excused loss until the next connection, but at most for the recovery limit. For a
- * hidden page, that limit counts from when it is shown. A client that gave up as it declares has no limit.
+ * hidden page, that limit counts from when it is shown.
  * @param maxLength a shorter limit of the check
  */
 export function listExcusedAbsences(
@@ -88,18 +88,33 @@ export function listExcusedAbsences(
   { link, opinions }: Observation,
   maxLength = Infinity,
 ): TimeSpan[] {
-  const client = link.to === 'server' ? link.from : link.to;
-  const giveUps = listDeclaredGiveUps(trial, client);
-  if (getPlannedDrops(trial).size === 0 && !trial.plan.scenario.addedForRecovery) return giveUps;
+  if (getPlannedDrops(trial).size === 0 && !trial.plan.scenario.addedForRecovery) return [];
   const limit = Math.min(maxLength, getRecoveryLimit(requireConnectionSystem(trial.plan.pattern)));
-  const hidden = findHiddenSpans(trial, client);
+  const hidden = findHiddenSpans(trial, getClient(link));
   const [changes = []] = opinions;
-  const afterLosses = changes.flatMap(({ state, at }, i) => {
+  return changes.flatMap(({ state, at }, i) => {
     if (state === 'trust' || !isLossExcused(trial, link, at)) return [];
     const dueFrom = hidden.find(({ from, until }) => from <= at && at < until)?.until ?? at;
     return { from: at, until: Math.min(changes[i + 1]?.at ?? Infinity, dueFrom + limit) };
   });
-  return giveUps.length === 0 ? afterLosses : mergeSpans([...afterLosses, ...giveUps]);
+}
+
+/**
+ * Returns the spans in which no check demands a connection: the excused absences, and those after a declared
+ * give-up. The loss that led to a give-up can still be a false positive.
+ */
+export function listAllowedAbsences(
+  trial: RecordedTrial,
+  observation: Observation,
+  maxLength?: Ms,
+): TimeSpan[] {
+  const excused = listExcusedAbsences(trial, observation, maxLength);
+  const giveUps = listDeclaredGiveUps(trial, getClient(observation.link));
+  return giveUps.length === 0 ? excused : mergeSpans([...excused, ...giveUps]);
+}
+
+function getClient({ from, to }: Link): NodeId {
+  return to === 'server' ? from : to;
 }
 
 /** Warns if a trial without faults at its end was too short to judge whether a client comes back. */

@@ -54,6 +54,11 @@ test.each([
   expect(listCauses(await simulateSource(writePage({ actual }), scenario))).toEqual([cause]);
 });
 
+test('a loss that the client could have avoided counts, although it then gives up as declared', async () => {
+  const { failures } = await simulateSource(writePage({ declared: '0', actual: 0 }), 'idle-timeout');
+  expect(failures).toMatchObject([{ symptom: { kind: 'false-positive' } }]);
+});
+
 test('an offered retry must still work', async () => {
   const run = await simulateSource(writePage({ retry: 'if (left > 0) open();' }), 'call-after-outage');
   expect(listCauses(run)).toEqual(['call-without-attempt']);
