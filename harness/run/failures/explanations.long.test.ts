@@ -123,3 +123,33 @@ export function client({ host, port }) {
   expect(failure.crashReason).toBe(`unhandled rejection: ${reason}`);
   expect(line).toContain('socket.onclose');
 });
+
+test('a socket that comes up after a newer one has begun is not taken for a second connection', async () => {
+  const source = `export const environment = 'browser';
+export function client() {
+  let deadline;
+  (function open() {
+    const socket = new WebSocket('wss://example.com/live');
+    const pings = setInterval(() => {
+      if (socket.readyState === WebSocket.OPEN) socket.send('ping');
+      deadline = setTimeout(retry, 10_000);
+    }, 25_000);
+    function retry() {
+      clearInterval(pings);
+      socket.onclose = null;
+      socket.close();
+      setTimeout(open, 1000);
+    }
+    socket.onmessage = () => clearTimeout(deadline);
+    socket.onclose = retry;
+  })();
+}`;
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'system.mjs': source });
+  await simulate(cwd, 'reset-mid-ping');
+  const { failures } = readLatestResult(cwd);
+  // A replay sees which socket came up, so a run that guessed wrongly has a note that its replay differed.
+  expect(failures.map(({ diagnosis, timeline }) => [diagnosis.rule, timeline.notes])).toEqual([
+    ['stale-timer', []],
+  ]);
+});

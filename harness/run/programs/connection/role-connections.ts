@@ -6,7 +6,7 @@ import type { RoleNotice } from '../../../base/notice.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { repeatAtRate } from './repeat-at-rate.ts';
 import type { RoleEvent, RoleTraffic } from './role-messages.ts';
-import { readRemotePort } from './role-remote-port.ts';
+import { readLocalPort, readRemotePort } from './role-remote-port.ts';
 import { SendPromiseTracker } from './send-promises.ts';
 
 type Send = (text: string) => unknown;
@@ -67,8 +67,15 @@ export class ReportedConnections {
     const id = this.#nextId++;
     this.#open.set(connection, { id, send });
     const remotePort = readRemotePort(connection);
+    const localPort = readLocalPort(connection);
     this.#report(
-      { kind: 'up', connection: id, reason: '', ...(remotePort !== undefined && { remotePort }) },
+      {
+        kind: 'up',
+        connection: id,
+        reason: '',
+        ...(remotePort !== undefined && { remotePort }),
+        ...(localPort !== undefined && { localPort }),
+      },
       send,
     );
   }

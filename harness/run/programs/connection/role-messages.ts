@@ -25,15 +25,16 @@ export interface RoleEvent {
   readonly canSend: boolean;
   /** The port of the other end, if the value that was passed to `up()` shows it. */
   readonly remotePort?: number;
+  readonly localPort?: number;
 }
 
 /** Returns a call of `up()` or `down()` as the event log records it. */
-export function toProgramReport({ kind, connection: report, reason, remotePort }: RoleEvent): {
+export function toProgramReport({ kind, connection: report, reason, remotePort, localPort }: RoleEvent): {
   readonly action: ObservedAction;
   readonly ports: SocketPorts;
 } {
   const action: ObservedAction = kind === 'up' ? { kind, report } : { kind, report, reason };
-  return { action, ports: remotePort === undefined ? [] : [remotePort] };
+  return { action, ports: [remotePort, localPort].filter((port) => port !== undefined) };
 }
 
 export interface RoleUsage {

@@ -1,4 +1,4 @@
-/** Reads the remote port from the value that a server passes to `up()`. */
+/** Reads the ports from the value that an end passes to `up()`. The client's port identifies a connection. */
 
 /** Where libraries keep the socket: `_socket` in ws, and `request.socket` in socket.io and `node:http`. */
 const SOCKET_KEYS = ['_socket', 'socket', 'request'];
@@ -8,17 +8,23 @@ const ADDRESS_PORT = /(?:^|:|, )(\d{1,5})\)?$/;
 
 /** Returns undefined unless the value is a port, an address, a socket or a known wrapper of a socket. */
 export function readRemotePort(connection: unknown): number | undefined {
-  if (typeof connection !== 'string' && typeof connection !== 'number') return findSocketPort(connection, 0);
+  if (typeof connection !== 'string' && typeof connection !== 'number')
+    return findSocketPort(connection, 'remotePort', 0);
   const match = ADDRESS_PORT.exec(String(connection));
   return match ? Number(match[1]) : undefined;
 }
 
-function findSocketPort(value: unknown, depth: number): number | undefined {
+/** Returns undefined unless the value is a socket or a known wrapper of one. */
+export function readLocalPort(connection: unknown): number | undefined {
+  return findSocketPort(connection, 'localPort', 0);
+}
+
+function findSocketPort(value: unknown, name: 'localPort' | 'remotePort', depth: number): number | undefined {
   if (typeof value !== 'object' || value === null || depth > MAX_DEPTH) return undefined;
-  const port = readProperty(value, 'remotePort');
+  const port = readProperty(value, name);
   if (typeof port === 'number') return port;
   for (const key of SOCKET_KEYS) {
-    const found = findSocketPort(readProperty(value, key), depth + 1);
+    const found = findSocketPort(readProperty(value, key), name, depth + 1);
     if (found !== undefined) return found;
   }
   return undefined;
