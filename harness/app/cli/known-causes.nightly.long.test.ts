@@ -68,8 +68,10 @@ test('an interval that close() forgets is diagnosed, and one that keeps no proce
   });
   expect(forgotten.result.failures[0].diagnosis.evidence).toMatch(/repeats every 2 s\. It had no socket/);
   expect((await simulate(withTimers(harmless), ['client-close'])).exitCode).toBe(0);
-  const unproven = await simulate(withTimers(`${harmless}\nsetTimeout(() => {}, 1e9);`), ['client-close']);
-  expect(unproven.result.failures.map(({ diagnosis }) => diagnosis)).toEqual([undefined]);
+  const waiting = await simulate(withTimers(`${harmless}\nsetTimeout(() => {}, 1e9);`), ['client-close']);
+  expect(waiting.result.failures.map(({ diagnosis }) => diagnosis.evidence)).toEqual([
+    expect.stringContaining('waits for 11.6 days'),
+  ]);
 });
 
 test('an accepted cause at the first and the last step hides no other one in between', async () => {

@@ -14,7 +14,7 @@ const LIBRARIES = {
     [
       'fail first-connect-uncaught',
       'fail unanswered-heartbeats',
-      'fail no-further-attempt',
+      'fail attempts-run-out',
       'advice offline-ignored',
       'warn attempt-hangs',
       'warn no-jitter',
