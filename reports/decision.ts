@@ -25,9 +25,9 @@ export function readDecision(group: ScenarioGroup): Decision {
   const budget = resolveFalsePositiveBudget(group);
   const fastest = findFastestWithinBudget(group, budget);
   const isProven = !isRunTooShortToChoose(fastest) && !isTooBriefToRank(group);
+  const answer = findHeadlineAnswer(group);
   const winners = findBestConfigurations(group);
   if (winners.length > 0) {
-    const answer = findHeadlineAnswer(group);
     const labels = (answer && 'undecided' in answer && answer.undecided) || [];
     const undecided = group.configurations.filter(({ label }) => labels.includes(label));
     return { kind: 'winners', winners, isProven, undecided };
@@ -37,6 +37,10 @@ export function readDecision(group: ScenarioGroup): Decision {
   if (!leader || verdict === 'over budget' || leader.flaw === 'failed a check') return { kind: 'none' };
   // Runs of real systems are often too short to prove that a measured rate exceeds the budget.
   if (group.cluster === 'real' && (leader.perHour.value ?? 0) > budget) return { kind: 'none' };
+  // The answer makes no choice if all rivals failed a check. The one that is left wins if it is within budget.
+  const isOnlyOneLeft = answer?.kind === 'nobody without false positives' && answer.settings === 1;
+  if (isOnlyOneLeft && isProven && !leader.flaw)
+    return { kind: 'winners', winners: [leader], isProven, undecided: [] };
   return { kind: 'leader', leader, isProven };
 }
 

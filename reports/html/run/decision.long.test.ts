@@ -83,7 +83,9 @@ async function readPage(html: string, budgetIndex: number, intervalIndex: number
     best: listNames(/^(?:Best|Fastest proven)[^:]*: (.*?)(?: than .*)?$/.exec(title)?.[1]),
     ringed: listNames(readText('.alone .full [font-weight="700"] text')),
     highlighted: listNames(readText('.ranking .winner th')),
-    overBudget: listNames(readText('.ranking tr:has(td strong.fail) th')),
+    overBudget: all('.ranking tbody tr')
+      .filter(({ textContent }) => textContent.includes(' !'))
+      .flatMap(({ textContent }) => listNames(textContent)),
     overhead: all('.links tbody th')[intervalIndex]!.textContent,
     advice: new Map(
       all('aside[data-choice^=fixed]').map((advice) => [
@@ -123,6 +125,8 @@ test.each([...Array(DRAWS).keys()])('the parts of the page agree on drawn run %i
         if (text.includes(' leads')) expect(text, context).toContain(`${ringed[0]} leads`);
       }
 
+      for (const name of [...best, ...highlighted]) expect(page.overBudget, context).not.toContain(name);
+
       // Agreement is not enough: no part may choose what the drawn figures rule out.
       const exceeding = rows.filter(({ figures }) => figures.perHour.low! > budget);
       for (const name of exceeding.map(({ label }) => label.replace('timeout=', ''))) {
@@ -146,6 +150,11 @@ test('a budget changes no verdict, and lets nothing win that failed a check', as
   const html = await htmlOf(buildRun({ 100: STEPS }, 'fixed timeout=1s'));
   expect(html.match(/<h1.*?>\w+/g)).toEqual([expect.stringMatching(/>FAIL$/)]);
   expect((await readPage(html, 0, 0)).highlighted).toEqual(['fixed 2s']);
+});
+
+test('the only configuration that passes its checks is the best, although it has false positives', async () => {
+  const page = await readPage(await htmlOf(buildRun({ 100: STEPS.slice(1, 3) }, 'fixed timeout=1s')), 2, 0);
+  expect([page.highlighted, page.advice.get('fixed 2s')]).toEqual([['fixed 2s'], 'Keep it. It is the best.']);
 });
 
 describeInChromium((openPage) => {
