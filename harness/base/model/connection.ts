@@ -107,7 +107,7 @@ export type OfferingHint = 'mentions' | 'unknown';
 /** The offered functions that keep a healthy connection open, and need not connect. */
 export interface OfferedActions {
   readonly names: readonly string[];
-  /** Those of `names` that were seen neither to send data nor to connect. The others send data. */
+  /** The `names` that were seen neither to send data nor to connect. The others send data. */
   readonly quietNames?: readonly string[];
   /** When the client comes back without a call: even after a long outage, only after a reset, or never. */
   readonly reconnects: 'after-outage' | 'after-reset' | 'never';
