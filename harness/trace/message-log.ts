@@ -5,6 +5,31 @@ import { dropUnusedIncarnationColumn, SharedColumnAllocator } from './rows.ts';
 import type { LinkMessages } from './trace.ts';
 
 const NO_STREAM = -1;
+/** A table of all pairs takes 4 MB for this many nodes. A larger cluster uses few of its pairs, as a star does. */
+const MAX_NODES_FOR_TABLE = 1000;
+
+/** The latest stream of each pair, by `from * size + to`. */
+interface StreamByPair {
+  get(pair: number): number | undefined;
+  set(pair: number, stream: number): void;
+}
+
+/** Is faster than a `Map`, but has room for every pair. */
+class StreamTable implements StreamByPair {
+  readonly #streams: Int32Array;
+
+  constructor(size: number) {
+    this.#streams = new Int32Array(size * size).fill(NO_STREAM);
+  }
+
+  get(pair: number): number | undefined {
+    return this.#streams[pair];
+  }
+
+  set(pair: number, stream: number): void {
+    this.#streams[pair] = stream;
+  }
+}
 
 /**
  * Logs the send and arrival times of protocol messages. Nodes are identified by their index in the plan.
@@ -14,8 +39,7 @@ const NO_STREAM = -1;
  */
 export class MessageLog {
   readonly #size: number;
-  /** The latest stream of each pair, at `from * size + to`. */
-  readonly #latestStream: Int32Array;
+  readonly #latestStream: StreamByPair;
   /** The pairs, in the order of their first message. */
   readonly #pairs: number[] = [];
   /** `previous` is the earlier stream of the same pair. */
@@ -26,20 +50,20 @@ export class MessageLog {
   /** @param size the number of nodes */
   constructor(size: number) {
     this.#size = size;
-    this.#latestStream = new Int32Array(size * size).fill(NO_STREAM);
+    this.#latestStream = size <= MAX_NODES_FOR_TABLE ? new StreamTable(size) : new Map<number, number>();
   }
 
   /** Logs a sent message and returns its number, which counts from 0 for each link and incarnation. */
   sent(from: number, to: number, incarnation: number, at: Ms): number {
     const pair = from * this.#size + to;
     const streams = this.#streams;
-    let stream = this.#latestStream[pair]!;
+    let stream = this.#latestStream.get(pair) ?? NO_STREAM;
     if (stream === NO_STREAM) this.#pairs.push(pair);
     if (stream === NO_STREAM || streams.incarnation[stream] !== incarnation) {
       streams.incarnation.push(incarnation);
       streams.previous.push(stream);
       stream = streams.length.push(0) - 1;
-      this.#latestStream[pair] = stream;
+      this.#latestStream.set(pair, stream);
     }
     this.#sends.stream.push(stream);
     this.#sends.at.push(at);
@@ -49,7 +73,7 @@ export class MessageLog {
   /** Logs the arrival of a message. Duplicates are ignored. */
   arrived(from: number, to: number, incarnation: number, messageNumber: number, at: Ms): void {
     const streams = this.#streams;
-    let stream = this.#latestStream[from * this.#size + to] ?? NO_STREAM;
+    let stream = this.#latestStream.get(from * this.#size + to) ?? NO_STREAM;
     while (stream !== NO_STREAM && streams.incarnation[stream] !== incarnation)
       stream = streams.previous[stream]!;
     if (stream === NO_STREAM || messageNumber >= streams.length[stream]!) return;
@@ -95,7 +119,7 @@ export class MessageLog {
   #listStreams(pair: number): number[] {
     const streams: number[] = [];
     for (
-      let stream = this.#latestStream[pair]!;
+      let stream = this.#latestStream.get(pair)!;
       stream !== NO_STREAM;
       stream = this.#streams.previous[stream]!
     )
