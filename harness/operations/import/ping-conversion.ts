@@ -1,4 +1,5 @@
 /** Turns the runs of ping in a log into heartbeats, with one sender per host. Times are in microseconds. */
+
 import type { Ms } from '../../base/model/cluster.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
 import { quoteInputLine } from '../../base/unread.ts';
@@ -10,6 +11,7 @@ import { warnAboutAbsentSenders } from './outages.ts';
 import { findPingBursts, measurePingBreak, type PingBursts, type PingRunExtent } from './ping-breaks.ts';
 import type { PingRun, PingRunCollector } from './ping-runs.ts';
 import { findPingRunStarts, pingRunError, type ScheduledPingRun, schedulePingRuns } from './ping-schedule.ts';
+import { countsUnansweredAsLost } from './ping-summary.ts';
 import { DEFAULT_SENDER_NAME, type LogConversionMetadata } from './rows.ts';
 import { addLostHeartbeatsBetween, type HeartbeatSendSlot, inferNominalInterval } from './schedule.ts';
 
@@ -227,12 +229,20 @@ function addRequestsBetween(
   const step = (after.sent - before.sent) / (after.seq - before.seq);
   let latest = before;
   for (let seq = before.seq + 1; seq < after.seq && placed.unlisted > reserved; seq++) {
-    latest = { seq, sent: before.sent + (seq - before.seq) * step };
+    if (isReportedLost(placed, seq)) continue;
+    const slot = { seq, sent: before.sent + (seq - before.seq) * step };
+    addLostHeartbeatsBetween(job, placed.peer, latest, slot);
+    latest = slot;
     const sent = Math.round(latest.sent);
     job.rows.heard(placed.peer, seq, sent, sent + (placed.run!.meanRoundTrip ?? 0));
     placed.unlisted--;
   }
   addLostHeartbeatsBetween(job, placed.peer, latest, after);
+}
+
+function isReportedLost({ run, seqOffset }: PlacedRun, seq: number): boolean {
+  if (!run?.summary || !run.unanswered?.has(seq - seqOffset)) return false;
+  return countsUnansweredAsLost(run, run.summary);
 }
 
 /** Adds the requests before the first reply and after the last. */

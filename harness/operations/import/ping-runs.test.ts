@@ -246,6 +246,8 @@ const HEADER = 'PING 10.0.0.1 (10.0.0.1) 56(84) bytes of data.';
 const summary = (sent: number, received: number) =>
   `${sent} packets transmitted, ${received} received, 0% packet loss, time ${1000 * (sent - 1)}ms`;
 const untimed = (seqs: number[], last: string) => toLog([HEADER, seqs.map((seq) => reply(seq)), last]);
+const unreachable = (seq: number) => `From 10.0.0.9 icmp_seq=${seq} Destination Host Unreachable`;
+const pending = (seq: number) => `no answer yet for icmp_seq=${seq}`;
 const timed = (last: string) =>
   toLog([`${iso(0)} ${HEADER}`, [1, 2, 3, 4].map((seq) => `${iso(0, seq)} ${reply(seq)}`), last]);
 
@@ -258,9 +260,25 @@ test.each([
   ['with replies that are missing in the middle', untimed([1, 2, 8, 9], summary(9, 9)), 9, 0],
   ['of a run whose start is cut off', toLog([[6, 7, 9].map((seq) => reply(seq)), summary(9, 8)]), 3, 1],
   ['of a shorter run without losses or a time', untimed([1, 2, 3, 4], summary(2, 2)), 4, 0],
+  ['that denies a listed loss', toLog([HEADER, reply(1), unreachable(2), reply(3), summary(9, 9)]), 2, 1],
+  ['after a late reply', toLog([HEADER, reply(1), pending(2), reply(2), reply(3), summary(9, 9)]), 9, 0],
+  [
+    'of a run without its replies, one of them late',
+    timed(`${iso(0, 4)} ${summary(4, 4)}`) +
+      toLog([HEADER, pending(2), summary(9, 9)].map((line) => `${iso(50)} ${line}`)),
+    13,
+    0,
+  ],
 ])('a summary invents no loss and drops none: %s', async (_, log, heard, lost) => {
   const { imported } = await importLogText(log);
   expect(imported).toMatchObject({ heard, lost });
+});
+
+test('gives the replies that only the summary counts to no request that is listed as lost', async () => {
+  const lines = [HEADER, reply(1), unreachable(2), reply(3), reply(8), reply(9), summary(9, 8)];
+  const { imported, trial } = await importLogText(toLog(lines));
+  expect(imported).toMatchObject({ heard: 8, lost: 1 });
+  expect([...trial.observations[0]!.lost.seq]).toEqual([2]);
 });
 
 test('refuses the losses of a summary that fits no run and has no time', async () => {

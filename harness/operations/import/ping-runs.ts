@@ -48,6 +48,8 @@ export interface PingRun {
   lowest: number;
   highest: number;
   replies: number;
+  /** The requests that a line reports as unanswered, and that no later line answers. */
+  unanswered?: Set<number>;
   firstStamped?: StampedReply;
   lastStamped?: StampedReply;
   /** The first reply whose time, as a script wrote it, went backwards or jumped by half a day. */
@@ -77,6 +79,8 @@ export interface PingFailure {
 const HALF_DAY = 12 * HOUR * 1000;
 /** The longest time from a heading to the first line of its run, which includes a name lookup. */
 const MAX_HEADING_LEAD = 20_000_000;
+/** Bounds the memory for the unanswered requests of one run. */
+const MAX_REMEMBERED_UNANSWERED = 1_000_000;
 const PING_STAMP = /^\[(\d+\.\d+)\] /;
 /** Matches the process id in a syslog tag, as in `ping[412]:`, which differs from run to run. */
 const PROCESS_ID = /\[\d+\]/;
@@ -242,6 +246,7 @@ export class PingRunCollector {
     this.#unusedTime = undefined;
     run.lowest = Math.min(run.lowest, seq);
     run.highest = Math.max(run.highest, seq);
+    run.unanswered?.delete(seq);
     // The sequence numbers count the requests that failed before this one.
     if (run.failures.length > 0) run.failures = [];
   }
@@ -249,6 +254,8 @@ export class PingRunCollector {
   addUnanswered(run: PingRun, seq: number, { source }: PingLogLine): void {
     if (!run.hasHeader) this.firstUnaddressed ??= source;
     this.addRequest(run, seq);
+    run.unanswered ??= new Set();
+    if (run.unanswered.size < MAX_REMEMBERED_UNANSWERED) run.unanswered.add(seq);
   }
 
   addReply(run: PingRun, seq: number, roundTrip: number, { stamp, fields, source }: PingLogLine): void {

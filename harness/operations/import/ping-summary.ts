@@ -11,6 +11,9 @@ const MAX_LENGTH_RATIO = 1.1;
 /** @param stamp The time on the summary's line. */
 export function isSummaryOfRun(run: PingRun, summary: PingRunSummary, stamp: PingStamp | undefined): boolean {
   if (summary.transmitted < run.highest || (summary.received === 0 && run.replies > 0)) return false;
+  // A log without any reply may have been filtered, so its unanswered requests may have had late replies.
+  const hasUnlistedReplies = run.replies > 0 && summary.received > run.replies;
+  if (hasUnlistedReplies && !countsUnansweredAsLost(run, summary)) return false;
   const { firstStamped: first, lastStamped: last } = run;
   if (!stamp || !first || !last || run.clockJump || stamp.writer !== first.stamp.writer) return true;
   const { resolution } = stamp;
@@ -19,4 +22,9 @@ export function isSummaryOfRun(run: PingRun, summary: PingRunSummary, stamp: Pin
   if (step === undefined && summary.total === undefined) return true;
   const length = Math.max(1000 * (summary.total ?? 0), summary.transmitted * (step ?? 0));
   return stamp.at - first.stamp.at <= MAX_LENGTH_RATIO * length + 1000 * LINGER_MS + resolution;
+}
+
+/** Whether a summary has enough losses for the requests that the lines of a run report as unanswered. */
+export function countsUnansweredAsLost(run: PingRun, { transmitted, received }: PingRunSummary): boolean {
+  return (run.unanswered?.size ?? 0) <= transmitted - received;
 }
