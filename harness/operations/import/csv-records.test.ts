@@ -11,27 +11,48 @@ const OPTIONS = {
   skip_empty_lines: true,
   info: true,
 };
-const piece = fc.constantFrom('1', 'ä€', ' ', ',', ',', '\n', '\n', '\r\n', 'a,b\n', '\r', '"', '"x,\ny"');
+const piece = fc.constantFrom(
+  '1',
+  'ä€',
+  ' ',
+  ',',
+  ',',
+  '\n',
+  '\n',
+  '\r\n',
+  'a,b\n',
+  '\r',
+  '"',
+  '"x,\ny"',
+  ';',
+  '\t',
+  '#',
+  '\uFEFF',
+);
 
-async function readInChunks(text, size) {
+async function readInChunks(text, size, separator) {
   const bytes = Buffer.from(text);
   const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) =>
     bytes.subarray(i * size, (i + 1) * size),
   );
   const records = [];
-  await forEachCsvRecord(Readable.from(chunks), ',', (record, line) => records.push([record, line]));
+  await forEachCsvRecord(Readable.from(chunks), separator, (record, line) => records.push([record, line]));
   return records;
 }
 
 test('gives the records, lines and errors of the parser alone, however the file is cut into chunks', async () => {
-  const readWhole = async (text) => parse(text, OPTIONS).map(({ record, info }) => [record, info.lines]);
+  const readWhole = async (text, delimiter) =>
+    parse(text, { ...OPTIONS, delimiter }).map(({ record, info }) => [record, info.lines]);
   const property = fc.asyncProperty(
     fc.array(piece, { maxLength: 14 }),
     fc.integer({ min: 1, max: 9 }),
-    async (pieces, size) => {
+    fc.constantFrom(',', ';', '\t', ' '),
+    async (pieces, size, separator) => {
       const text = pieces.join('');
-      expect(await readInChunks(text, size).catch(String)).toEqual(await readWhole(text).catch(String));
+      expect(await readInChunks(text, size, separator).catch(String)).toEqual(
+        await readWhole(text, separator).catch(String),
+      );
     },
   );
-  await fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
