@@ -32,7 +32,8 @@ test('docs/limits.md names the limits that hold', () => {
     'nodes that run a protocol with a detector for every pair': written(ALL_PAIRS_NODE_LIMIT.nodes),
     'links that one fault targets': written(MAX_TARGETED_LINKS),
     'occurrences of one fault on one target in a trial': written(MAX_OCCURRENCES),
-    'occurrences of all faults on all targets in a trial': written(MAX_OCCURRENCES_PER_TRIAL),
+    'occurrences of all faults on all targets in a trial, times `--repeat-each`':
+      written(MAX_OCCURRENCES_PER_TRIAL),
     'crashes in all trials of a scenario': written(MAX_CRASHES_PER_SCENARIO),
     'scenarios that `--repeat-each` makes': written(MAX_REPEATED_SCENARIOS),
     'aliases in a scenario or config file': written(MAX_ALIASES),

@@ -37,6 +37,15 @@ test('refuses too many repeats', async () => {
   expect(exitCode).toBe(64);
 });
 
+test('refuses repeats whose faults are too many together', async () => {
+  const args = 'run --nodes 20 --fault pause:for=10ms,every=1s --simulate --list --repeat-each 9000'.split(
+    ' ',
+  );
+  const { exitCode, stderr } = await flatline(args, { cwd: createTestFolder() });
+  expect(stderr).toMatch(/would plan \d+ occurrences of faults/);
+  expect(exitCode).toBe(64);
+});
+
 const nestedAliases = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join(
   '',
 );
