@@ -195,12 +195,6 @@ describe('a setting', () => {
     expect(settings.map(passesChecks)).toEqual([false, undefined, false, true, undefined]);
     expect(settings.map(({ isParetoOptimal }) => isParetoOptimal)).toEqual([false, false, true, true, true]);
   });
-
-  test('is not flawed by a cliff if it exceeds the budget anyway', () => {
-    const rows = [buildTestRow('over', { perHour: { value: 150, low: 100, high: 200 } })];
-    const warnings = [{ id: 'cliff', candidate: 'over', message: '', advice: '' }];
-    expect(settingsOf(buildTestScenarioResult('a', rows, { warnings }))[0].flaw).toBeUndefined();
-  });
 });
 
 describe('the best settings', () => {

@@ -34,6 +34,8 @@ export interface FastestWithinBudget {
   readonly observe?: number;
 }
 
+const NONE_ELIGIBLE: FastestWithinBudget = { verdict: 'none eligible', rivals: [], tied: [] };
+
 const getChoiceCache = memoizeWeak((_: ScenarioGroup) => new Map<number, FastestWithinBudget>());
 
 export function findFastestWithinBudget(group: ScenarioGroup, budget: number): FastestWithinBudget {
@@ -73,21 +75,27 @@ function chooseWithChecks(
   budget: number,
   shouldCount: (check: CheckResult) => boolean,
 ): FastestWithinBudget {
+  if (hasAbsentFault(group.scenarios)) return NONE_ELIGIBLE;
+  const findOriginal = ({ label }: ConfigurationSummary): ConfigurationSummary =>
+    group.configurations.find((configuration) => configuration.label === label)!;
+  const judged = applyBudget(group, budget, shouldCount);
   // If a run has only one configuration, `findEligibleConfigurations` returns it even after a failed check or
   // a persistent suspicion. Exclude it here.
-  const eligible = findEligibleConfigurations(applyBudget(group, budget, shouldCount)).filter(
+  const eligible = findEligibleConfigurations(judged).filter(
     ({ flaw }) => flaw === undefined || flaw === 'on a cliff',
   );
-  if (eligible.length === 0 || hasAbsentFault(group.scenarios))
-    return { verdict: 'none eligible', rivals: [], tied: [] };
+  if (eligible.length === 0) {
+    const closest = findClosestOverBudget(judged);
+    return closest
+      ? { ...NONE_ELIGIBLE, verdict: 'over budget', setting: findOriginal(closest) }
+      : NONE_ELIGIBLE;
+  }
   const choice = chooseBestConfiguration(eligible);
   const open =
     choice.kind === 'nobody'
       ? [eligible.reduce((a, b) => (b.falsePositives < a.falsePositives ? b : a))]
       : choice.configurations;
   const best = open.find(meetsBudget) ?? open[0]!;
-  const findOriginal = ({ label }: ConfigurationSummary): ConfigurationSummary =>
-    group.configurations.find((configuration) => configuration.label === label)!;
   const within = meetsBudget(best);
   const observe =
     choice.kind === 'too short' ? choice.observe : within === undefined ? estimateTimeToDecide(best) : 0;
@@ -100,6 +108,16 @@ function chooseWithChecks(
     tied: isTie ? open.map(findOriginal) : [],
     ...(observe > 0 && { observe }),
   };
+}
+
+/** A cliff makes a configuration ineligible. If it also exceeds the budget, that is the reason to report. */
+function findClosestOverBudget({ configurations }: ScenarioGroup): ConfigurationSummary | undefined {
+  return configurations
+    .filter(
+      ({ isComparable, flaw, modelOf }) => isComparable && flaw === 'on a cliff' && modelOf === undefined,
+    )
+    .filter((configuration) => meetsBudget(configuration) === false)
+    .toSorted((a, b) => a.falsePositives - b.falsePositives)[0];
 }
 
 /**
