@@ -17,7 +17,7 @@ import type { ScenarioInput } from '../../scenario/schema.ts';
  */
 const GOLDEN = {
   heartbeats: '62427f5aacc7ddc2',
-  metrics: '0ae7d6449eb34b07',
+  metrics: '70e4d727f11d21cd',
 };
 
 /** A scenario that uses all distributions, and all faults that change timing. */
