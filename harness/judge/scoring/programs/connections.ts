@@ -15,7 +15,8 @@ import { requireConnectionSystem } from '../../../base/subject.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
-import { listExcusedAbsences } from './excused-losses.ts';
+import { getClient, listExcusedAbsences } from './excused-losses.ts';
+import { listSpansWithoutAttemptsLeft } from './give-ups.ts';
 import { listDropsOfStalledEnd } from './stalled-drops.ts';
 
 /** A span in which an end had no connection. */
@@ -35,7 +36,7 @@ const CRASH_INSTANT_MS: Ms = 0.001;
 
 /**
  * Returns the spans in which an observer's opinion is scored: all but the disconnections that it did not
- * cause.
+ * cause, and the time after a declared give-up.
  */
 export function findAccountableSpans(trial: RecordedTrial, observation: Observation): TimeSpan[] {
   const { link } = observation;
@@ -60,7 +61,11 @@ export function findAccountableSpans(trial: RecordedTrial, observation: Observat
     .node(link.from)
     .lives.filter(({ crashed }) => crashed)
     .map(({ until }) => ({ from: until, until: until + CRASH_INSTANT_MS }));
-  const excused = mergeSpans([...imposed, ...listExcusedAbsences(trial, observation)]);
+  const excused = mergeSpans([
+    ...imposed,
+    ...listExcusedAbsences(trial, observation),
+    ...listSpansWithoutAttemptsLeft(trial, getClient(link)),
+  ]);
   return mergeSpans([...subtractSpans([{ from: 0, until: trial.end.end }], excused), ...crashes]);
 }
 

@@ -113,7 +113,7 @@ export function listAllowedAbsences(
   return giveUps.length === 0 ? excused : mergeSpans([...excused, ...giveUps]);
 }
 
-function getClient({ from, to }: Link): NodeId {
+export function getClient({ from, to }: Link): NodeId {
   return to === 'server' ? from : to;
 }
 

@@ -31,6 +31,40 @@ export function client({ offer }) {
 }`;
 }
 
+function writePageWithHeartbeat(declared: number, actual: number): string {
+  return `
+export const environment = 'browser';
+export const settings = { interval: 2000, timeout: 2000 };
+export const recoveryLimit = '10s';
+export const attemptLimit = ${declared};
+export function client() {
+  let socket, pings, deadline, left = ${actual};
+  function open() {
+    socket = new WebSocket('wss://example.com/live');
+    deadline = setTimeout(onLoss, 2000);
+    socket.onopen = () => {
+      socket.onmessage();
+      left = ${actual};
+      pings = setInterval(ping, 2000);
+    };
+    socket.onmessage = () => { clearTimeout(deadline); deadline = undefined; };
+    socket.onclose = onLoss;
+  }
+  function ping() {
+    socket.send('ping');
+    deadline ??= setTimeout(onLoss, 2000);
+  }
+  function onLoss() {
+    clearInterval(pings);
+    clearTimeout(deadline);
+    socket.onopen = socket.onmessage = socket.onclose = null;
+    socket.close();
+    if (left-- > 0) setTimeout(open, 500);
+  }
+  open();
+}`;
+}
+
 const listCauses = ({ failures }) =>
   failures.filter(({ level }) => level === 'fail').map(({ diagnosis }) => diagnosis.rule);
 
@@ -58,6 +92,21 @@ test('a loss that the client could have avoided counts, although it then gives u
   const { failures } = await simulateSource(writePage({ declared: '0', actual: 0 }), 'idle-timeout');
   expect(failures).toMatchObject([{ symptom: { kind: 'false-positive' } }]);
 });
+
+test.each([
+  { declared: 0, actual: 0, exitCode: 0 },
+  { declared: 3, actual: 3, exitCode: 0 },
+  { declared: 3, actual: 2, exitCode: 1 },
+  { declared: Infinity, actual: 3, exitCode: 1 },
+])(
+  'the time without a connection is scored unless the give-up was declared: $actual of $declared attempts',
+  async ({ declared, actual, exitCode }) => {
+    const source = writePageWithHeartbeat(declared, actual);
+    const run = await simulateSource(source, 'reconnect');
+    const threshold = run.result.scenarios[0].checks.find(({ metric }) => metric === 'false_positives');
+    expect([run.exitCode, threshold.verdict]).toEqual([exitCode, exitCode === 0 ? 'pass' : 'fail']);
+  },
+);
 
 test('an offered retry must still work', async () => {
   const run = await simulateSource(writePage({ retry: 'if (left > 0) open();' }), 'call-after-outage');

@@ -9,6 +9,13 @@ import { asksForConnection } from './calls.ts';
 
 /** An attempt that begins this soon after a fault may still meet it, as in a live run. A judgement call. */
 const MAX_HEALING_TIME_MS: Ms = 100;
+/** The loss before a give-up can be a false positive, whose opinion is recorded within this time. */
+const SCORED_LOSS_MS: Ms = 2;
+
+interface GiveUp extends TimeSpan {
+  /** When the attempt began that used up the limit. With a limit of 0, the time of the loss. */
+  readonly lastAttemptAt: Ms;
+}
 
 /** A time in which a client ran, was not closed, and had no connection. */
 export interface Absence extends TimeSpan {
@@ -79,6 +86,20 @@ function findSocketLife(event: TrialEvent, closeTimes: ReadonlyMap<unknown, Ms>)
  * Each lasts from the loss until the application asks for a connection, or else for good.
  */
 export function listDeclaredGiveUps(trial: RecordedTrial, client: NodeId): TimeSpan[] {
+  return listGiveUps(trial, client).map(({ from, until }) => ({ from, until }));
+}
+
+/** Returns the part of each declared give-up from its last attempt on, in which no opinion is scored. */
+export function listSpansWithoutAttemptsLeft(trial: RecordedTrial, client: NodeId): TimeSpan[] {
+  return listGiveUps(trial, client)
+    .map(({ from, lastAttemptAt, until }) => ({
+      from: Math.max(from + SCORED_LOSS_MS, lastAttemptAt),
+      until,
+    }))
+    .filter(({ from, until }) => from < until);
+}
+
+function listGiveUps(trial: RecordedTrial, client: NodeId): GiveUp[] {
   const { pattern } = trial.plan;
   const attemptLimit = pattern?.kind === 'connection' ? pattern.attemptLimit : undefined;
   if (attemptLimit === undefined) return [];
@@ -89,10 +110,12 @@ export function listDeclaredGiveUps(trial: RecordedTrial, client: NodeId): TimeS
     const ownRequests = requests.filter((at) => from <= at && at <= until);
     const pauseEnds = ends === 'down' ? [...ownRequests, until] : ownRequests;
     // Each request must have led to an attempt, whose failure alone excuses the time after it.
-    const lastEnd = pauseEnds.findLast((pauseEnd, i) =>
+    const excusedEnds = pauseEnds.filter((pauseEnd, i) =>
       hasUsedUpAttempts(trial, absence, { from: ownRequests[i - 1] ?? from, until: pauseEnd }, attemptLimit),
     );
-    return lastEnd === undefined ? [] : { from, until: lastEnd };
+    if (excusedEnds.length === 0) return [];
+    const lastAttempt = listAttemptsBefore(absence, excusedEnds[0]!).at(-1);
+    return { from, until: excusedEnds.at(-1)!, lastAttemptAt: lastAttempt?.from ?? from };
   });
 }
 
@@ -102,9 +125,7 @@ export function listDeclaredGiveUps(trial: RecordedTrial, client: NodeId): TimeS
  * @param span from the loss or the latest request, until the time in question
  */
 function hasUsedUpAttempts(trial: RecordedTrial, absence: Absence, span: TimeSpan, limit: number): boolean {
-  const sockets = [...absence.sockets, ...absence.offlineRequests]
-    .filter(({ from }) => from < span.until)
-    .sort((a, b) => a.from - b.from);
+  const sockets = listAttemptsBefore(absence, span.until);
   if (sockets.length + absence.omittedSockets < limit) return false;
   const faults = listObstructions(trial);
   const last = sockets.at(-1);
@@ -116,6 +137,10 @@ function hasUsedUpAttempts(trial: RecordedTrial, absence: Absence, span: TimeSpa
     ({ from, until }) => from <= last.until && last.from <= until + MAX_HEALING_TIME_MS,
   );
   return hasMetFault && span.from <= last.from && last.until <= span.until;
+}
+
+function listAttemptsBefore({ sockets, offlineRequests }: Absence, time: Ms): TimeSpan[] {
+  return [...sockets, ...offlineRequests].filter(({ from }) => from < time).sort((a, b) => a.from - b.from);
 }
 
 /** Returns the spans of the faults that can end a connection or an attempt. */
