@@ -49,7 +49,7 @@ describe('attempts', () => {
       diagnosis: {
         rule: 'no-backoff',
         cause: 'Failed attempts are retried at once.',
-        evidence: 'The client set the timer of app.mjs:1 at 1.005 s, and it connected after 5 ms.',
+        evidence: 'The client set the timer of app.mjs:1 at 1.005 s, and it began an attempt 5 ms later.',
         fix: 'Wait longer after each failed attempt, up to a limit and with a random factor. Reset the delay when a connection has worked.',
       },
       events: ['timer-set at 1005', 'connect at 1010'],
@@ -77,7 +77,7 @@ describe('attempts', () => {
       diagnosis: {
         rule: 'no-jitter',
         cause: 'The delay of a retry has no jitter.',
-        evidence: 'The client set the timer of app.mjs:1 at 1.300 s, and it connected after 700 ms.',
+        evidence: 'The client set the timer of app.mjs:1 at 1.300 s, and it began an attempt 700 ms later.',
         fix: 'Multiply the delay by a random factor between 0.5 and 1.5.',
       },
       events: ['timer-set at 1300', 'connect at 2000'],
@@ -101,7 +101,7 @@ describe('attempts', () => {
       diagnosis: {
         rule: 'retry-after-close',
         cause: 'close() does not stop the retries.',
-        evidence: `The client set the timer of app.mjs:1 at ${order} close() was called. It fired, and connected.`,
+        evidence: `The client set the timer of app.mjs:1 at ${order} close() was called. It fired, and began an attempt.`,
         fix: 'Let close() clear the timer of the next attempt, and set a flag that keeps a new one from being set.',
       },
       events: [`timer-set at ${6000 - delay}`, 'connect at 6000'],

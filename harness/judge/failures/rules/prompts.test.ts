@@ -44,3 +44,13 @@ test.each([
     expect(finding?.diagnosis.evidence).toEqual(evidence);
   },
 );
+
+test.each([
+  ['retry', /^Let retry\(\) reset the count/],
+  ['leave', /^If leave\(\) is meant to stop the client/],
+])('the fix for a call of %s() without an attempt depends on its name', (name, fix) => {
+  const closed = { at: 1000, kind: 'closed', node: 'client', connection: 1 } as const;
+  const context = buildRuleContext([closed, { at: 2000, kind: 'called', node: 'client', name }]);
+  const finding = explainCallWithoutAttempt(context, { client: 'client', closed, at: 9000 });
+  expect(finding?.diagnosis.fix).toMatch(fix);
+});

@@ -2,6 +2,7 @@
 import { listPageConditions } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import { isConnectFunctionName } from '../../../base/programs/function-names.ts';
 import {
   EVENTS_BY_CONDITION,
   MAX_PROMPT_DELAY_MS,
@@ -164,11 +165,18 @@ export function explainCallWithoutAttempt(
         ? `A call of ${call.name}() did nothing after the last attempt.`
         : `After a call of ${call.name}(), the socket closed and no other was opened.`,
       evidence: `The application called ${call.name}() at ${formatTime(context, call)}, ${order} ${lastSocket}. The call was not refused, but no attempt followed in the remaining ${remaining} of the trial.`,
-      fix: `If ${call.name}() is meant to stop the client, offer it as \`disconnect\`, or return it from client() instead of offering it. Otherwise let it reset the count of attempts, and every lock or flag that the last attempt has left. If it cannot connect in this state, let it throw.`,
+      fix: adviseOnCallWithoutAttempt(call.name),
     },
     events: [closed, call],
     call: { site: offer?.site },
   };
+}
+
+function adviseOnCallWithoutAttempt(name: string): string {
+  const repair =
+    'reset the count of attempts, and every lock or flag that the last attempt has left. If it cannot connect in this state, let it throw.';
+  if (isConnectFunctionName(name)) return `Let ${name}() ${repair}`;
+  return `If ${name}() is meant to stop the client, offer it as \`disconnect\`, or return it from client() instead of offering it. Otherwise let it ${repair}`;
 }
 
 /** Returns the prompt that began an attempt, itself or through a timer that it has set. */

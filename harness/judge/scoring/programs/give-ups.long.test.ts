@@ -88,6 +88,15 @@ test.each([
   expect(listCauses(await simulateSource(writePage({ actual }), scenario))).toEqual([cause]);
 });
 
+test('the summary of several scenarios counts the attempts beyond the limit', async () => {
+  const { stdout } = await simulateSource(writePage({ actual: 6 }), 'server-restart long-outage');
+  const summary = stdout.replaceAll(/\s+/g, ' ');
+  expect(summary).toContain(
+    'evidence The client made 6 attempts in a row to reconnect, but its attemptLimit is 3.',
+  );
+  expect(summary).toContain('and it began an attempt 500 ms later.');
+});
+
 test('a loss that the client could have avoided counts, although it then gives up as declared', async () => {
   const { failures } = await simulateSource(writePage({ declared: '0', actual: 0 }), 'idle-timeout');
   expect(failures).toMatchObject([{ symptom: { kind: 'false-positive' } }]);
@@ -111,6 +120,7 @@ test.each([
 test('an offered retry must still work', async () => {
   const run = await simulateSource(writePage({ retry: 'if (left > 0) open();' }), 'call-after-outage');
   expect(listCauses(run)).toEqual(['call-without-attempt']);
+  expect(run.failures[0].diagnosis.fix).toMatch(/^Let retry\(\) reset the count of attempts/);
 });
 
 test.each(["'3'", '-1', '1.5', '3; export const connectOnDemand = () => {}'])(
