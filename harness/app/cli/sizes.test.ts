@@ -27,6 +27,7 @@ test.each([
     cwd: createTestFolder(),
   });
   expect(stderr).toMatch(/too many configurations: (22500|506250000) /);
+  expect(stderr).toContain('fix: list fewer values');
   expect(exitCode).toBe(64);
 });
 

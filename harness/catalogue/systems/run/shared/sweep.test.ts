@@ -22,6 +22,10 @@ test('a sweep may reach the limit, but not exceed it', () => {
   const values = (count: number): string => Array.from({ length: count }, (_, i) => i).join('|');
   expect(expand(`x@1|2:a=${values(4)},b=${values(4)}`)).toHaveLength(MAX_SYSTEM_SWEEP_CONFIGURATIONS);
   expect(() => expand(`x:a=${values(3)},b=${values(11)}`)).toThrow(
-    expect.objectContaining({ code: 'invalid-value', where: 'flag --system' }),
+    expect.objectContaining({
+      code: 'invalid-value',
+      where: 'flag --system',
+      fix: 'list fewer values, because each configuration of a system runs its own trials',
+    }),
   );
 });

@@ -39,6 +39,6 @@ function sweepTooLargeError(count: number, where: string): FlatlineError {
   const message = `too many configurations: ${count} (maximum: ${MAX_SYSTEM_SWEEP_CONFIGURATIONS})`;
   return new FlatlineError('invalid-value', message, {
     where,
-    fix: 'sweep fewer values, because each configuration of a real system runs its own trials in real time',
+    fix: 'list fewer values, because each configuration of a system runs its own trials',
   });
 }
