@@ -43,6 +43,8 @@ test.each([
   ['a last attempt that succeeds', 2, [...failAt(11_000), ...connectAt(21_000, 9)], UNREACHED],
   ['one fewer', 2, failAt(11_000), UNREACHED],
   ['two sockets in each attempt', 2, failAt(11_000, 11_002, 12_000, 12_002), 'held'],
+  ['four sockets in one attempt', 1, failAt(11_000, 11_002, 11_004, 11_006), 'held'],
+  ['retries without a delay', 2, failAt(11_000, 11_002, 11_004, 11_006, 11_008), exceeds('5 attempts', 2)],
   ['no attempt with a limit of 0', 0, [], 'held'],
   ['an attempt with a limit of 0', 0, failAt(10_000), exceeds('1 attempt', 0)],
   [

@@ -13,6 +13,9 @@ import { MIN_RETRY_DELAY_MS } from './backoff.ts';
 import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
 
+/** Enough for a login and three transports. A judgement call. */
+const MAX_STEPS_PER_ATTEMPT = 4;
+
 export const ATTEMPT_LIMIT_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'a client gives up after the attempts that it declares',
   level: 'fail',
@@ -72,13 +75,20 @@ function listPromptTimes(history: ConnectionHistory, client: NodeId): Ms[] {
   return [...history.list('called', client).map(({ at }) => at), ...pageEvents].sort((a, b) => a - b);
 }
 
-/** A socket begins a new attempt only after a pause without any, so a request and a fallback count once. */
+/** A request and its fallbacks count as one attempt. More sockets in a row are retries without a delay. */
 function listAttemptTimes(sockets: readonly TimeSpan[]): Ms[] {
-  const times: Ms[] = [];
+  return listBursts(sockets).flatMap((times) => (times.length > MAX_STEPS_PER_ATTEMPT ? times : times[0]!));
+}
+
+/** Splits sockets at each pause without any. Returns the times at which one began while no other was open. */
+function listBursts(sockets: readonly TimeSpan[]): Ms[][] {
+  const bursts: Ms[][] = [];
   let busyUntil = -Infinity;
   for (const { from, until } of sockets) {
-    if (from - busyUntil >= MIN_RETRY_DELAY_MS) times.push(from);
+    const burst = bursts.at(-1);
+    if (!burst || from - busyUntil >= MIN_RETRY_DELAY_MS) bursts.push([from]);
+    else if (from >= busyUntil && from > burst.at(-1)!) burst.push(from);
     busyUntil = Math.max(busyUntil, until);
   }
-  return times;
+  return bursts;
 }
