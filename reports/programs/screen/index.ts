@@ -21,6 +21,7 @@ import { buildBriefConnectionMeasurements } from '../sections/connection-measure
 import { buildHeldRuleBlocks } from '../sections/held-rules.ts';
 import { buildLiveCaveatBlocks } from '../sections/live-caveats.ts';
 import { listUnexplainedVerdicts, omitSharedProject } from '../sections/scenario-verdicts.ts';
+import { buildSetupBlocks } from '../sections/supplied-setup.ts';
 import { buildCauseBlocks, buildReasonBlocks } from './causes.ts';
 import { hasFewSkips, selectNotes } from './notes.ts';
 
@@ -33,6 +34,7 @@ export function buildSuiteScreen(run: Result): ReportScreen {
   const notes = [
     ...buildSkipNotes(result),
     ...buildReliabilityBlocks(result),
+    ...buildSetupBlocks(result, 'brief'),
     ...buildHeldRuleBlocks(result),
     ...buildLiveCaveatBlocks(result),
     ...buildUnneededEntryBlocks(result),

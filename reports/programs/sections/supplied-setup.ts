@@ -1,9 +1,9 @@
 /** Says what flatline has supplied to the file of a connection system. */
 import type { Result } from '../../../harness/base/result.ts';
-import { createTextBlock, type ReportBlock } from '../../model.ts';
+import { createTextBlock, type ReportBlock, type ReportLength } from '../../model.ts';
 import { buildSetupNotes } from '../../trust.ts';
 
-export function buildSetupBlocks(result: Result): ReportBlock[] {
-  const items = buildSetupNotes(result).map((note) => createTextBlock(note));
+export function buildSetupBlocks(result: Result, length: ReportLength = 'full'): ReportBlock[] {
+  const items = buildSetupNotes(result, length).map((note) => createTextBlock(note));
   return items.length > 0 ? [{ kind: 'list', items }] : [];
 }

@@ -39,6 +39,7 @@ const getPlannedDrops = memoizeWeak((trial: RecordedTrial): Map<string, Ms[]> =>
     const isOfConnection = (close: PlannedClose): boolean =>
       [node, peer].includes(close.node) &&
       [node, peer].includes(close.peer) &&
+      close.upAt <= at + SAME_TIME_MS &&
       Math.abs(close.upAt - upAt) <= timeout;
     const first = lowerBound(times, Math.max(upAt, at - promise));
     // A built-in peer reports before it closes, so its close does not excuse an end that had already given up.

@@ -1,5 +1,5 @@
 /** Finds the short connections with which a client tries its server, before it opens the one that lasts. */
-import { getMaxAddedDelay, targetsLinks } from '../../../base/effects.ts';
+import { excusesDisconnection, getMaxAddedDelay, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { NodeId } from '../../../base/model/cluster.ts';
 import type { FaultEffect } from '../../../base/model/fault.ts';
@@ -16,7 +16,7 @@ interface Probe extends PlannedClose {
 
 /**
  * Only a client that the calibration saw probing has probes. A short connection that follows a probe is none,
- * unless a fault came between them, so a client that keeps closing its connections still fails.
+ * unless a fault other than a delay came between them, so a client that keeps closing its connections still fails.
  */
 export function listProbes({ plan, product, faultRecords }: RecordedTrial): Probe[] {
   if (plan.pattern?.kind !== 'connection') return [];
@@ -42,7 +42,8 @@ export function listProbes({ plan, product, faultRecords }: RecordedTrial): Prob
     // A slow link delays the answer that a probe waits for.
     const isSlowed = listFaults({ from: upAt, until: at }).some(slowsLink);
     const isShort = at - upAt <= (isSlowed ? Math.max(maxLife, timeout) : maxLife);
-    const isRepeat = previous !== undefined && listFaults({ from: previous.upAt, until: upAt }).length === 0;
+    const isRepeat =
+      previous !== undefined && listFaults({ from: previous.upAt, until: upAt }).every(onlyDelays);
     const probe = isShort && !isRepeat ? { node, peer, at, upAt, connection } : undefined;
     if (probe) probes.push(probe);
     latestProbes.set(end, probe);
@@ -65,6 +66,12 @@ export function omitProbeActivity(
 
 function slowsLink(effect: FaultEffect): boolean {
   return targetsLinks(effect) && getMaxAddedDelay(effect.impairment) > 0;
+}
+
+function onlyDelays(effect: FaultEffect): boolean {
+  return (
+    targetsLinks(effect) && slowsLink(effect) && !excusesDisconnection(effect) && !effect.impairment.reset
+  );
 }
 
 function identifyReport({ node, report }: EventOfKind<'up' | 'down'>): string {

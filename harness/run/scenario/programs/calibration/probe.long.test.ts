@@ -49,9 +49,10 @@ test.each([
   ['a server of its own', { server: OWN_SERVER }],
 ])('a client that probes %s passes, and the run says so', async (_, options) => {
   const scenarios = 'idle deployment reset-mid-ping handshake-steps --trials 1';
-  const { exitCode, failures, result } = await simulateSource(writeClient(options), scenarios);
+  const { exitCode, failures, result, stdout } = await simulateSource(writeClient(options), scenarios);
   expect([exitCode, failures.map(({ headline }) => headline)]).toEqual([0, []]);
   expect(result.scenarios[0].warnings.map(({ id }) => id)).toContain('probe-connection');
+  expect(stdout).toContain('The client closes its first connection after');
 });
 
 test('the connection after the probe is judged', async () => {
