@@ -9,7 +9,7 @@ import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/labe
 import { listTransports } from '../../harness/judge/scoring/row-pattern.ts';
 import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { describeScenarioFault, formatFaultName } from '../fault-text.ts';
-import { createTextBlock, type ReportBlock } from '../model.ts';
+import { createTextBlock, type ReportBlock, type ReportLength } from '../model.ts';
 import { formatAbbreviatedList } from '../text.ts';
 import { describeLostHeartbeats } from './lost-heartbeats.ts';
 
@@ -21,6 +21,9 @@ const MAX_LISTED_VALUES = 6;
 
 /** With more detectors or systems than this, the parameters are left to the tables. */
 const MAX_LISTED_SUBJECTS = 8;
+
+/** More assumptions of models than this would push the table off a screen. */
+const MAX_BRIEF_ASSUMPTIONS = 5;
 
 const TRANSPORT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   oneshot: 'oneshot, which stands in for UDP',
@@ -41,12 +44,17 @@ export function describeUnsuited(scenarios: readonly ScenarioResult[]): string[]
 }
 
 /** Names the state of each system that the figures of its model assume. */
-function describeAssumptions(scenarios: readonly ScenarioResult[]): string[] {
+export function describeAssumptions(
+  scenarios: readonly ScenarioResult[],
+  length: ReportLength = 'full',
+): string[] {
   const rows = scenarios.flatMap((scenario) => scenario.rows).filter(({ assumes }) => assumes);
   const assumptions = [...Map.groupBy(rows, ({ assumes }) => assumes)].map(([assumed, models]) => {
     const names = unique(models.map((model) => splitLabelIntoNameAndParams(model).name));
     return `${assumed} (${formatAbbreviatedList(names)})`;
   });
+  if (length === 'brief' && assumptions.length > MAX_BRIEF_ASSUMPTIONS)
+    return ['The figures depend on the size and the state that each model assumes. --verbose names them.'];
   return assumptions.length > 0 ? [`Assumed: ${assumptions.join('; ')}.`] : [];
 }
 

@@ -72,7 +72,7 @@ test('the command that a report gives for a false positive finds it, although tr
   expect(JSON.parse(await run('explain', 'own', ...flags, '--json')).incident.at).toBe(longest!.incident.at);
 });
 
-test('a report names the size and the state that a model assumes', async () => {
+test('the screen names the size and the state that a model assumes', async () => {
   const output = await run(
     'run',
     '--nodes',
@@ -82,7 +82,6 @@ test('a report names the size and the state that a model assumes', async () => {
     '-d',
     'system:nats',
     'system:memberlist',
-    '--verbose',
   );
   expect(output).toContain(`${systems['nats']!.conditions!.assumed} (system:nats)`);
   expect(output).toMatch(/the cluster has 7 nodes[^;]*\(system:memberlist\)/);

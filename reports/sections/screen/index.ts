@@ -25,7 +25,7 @@ import {
   condenseStatements,
   selectFeaturedGroups,
 } from '../answer.ts';
-import { buildConditionBlocks, describeUnsuited } from '../conditions.ts';
+import { buildConditionBlocks, describeAssumptions, describeUnsuited } from '../conditions.ts';
 import { findFitHint } from '../fit-hint.ts';
 import { buildKnownFailureBlocks, buildKnownFailureRemarks } from '../known-failures.ts';
 import { buildSkippedScenarioBlocks } from '../skipped.ts';
@@ -117,13 +117,17 @@ function shortenStatement({
 function buildHead(run: Result, measured: MeasuredOverhead | undefined): ReportBlock[] {
   const scenarios = groupScenarios(run.scenarios).flatMap((group) => group.scenarios);
   if (scenarios.length === 0) return [];
+  const assumptions = describeAssumptions(scenarios, 'brief').map((text) => createTextBlock(text));
   if (isSingleDetectorTest(run))
-    return [createTextBlock(`${scenarios[0]!.rows[0]!.label} in ${formatHeading(scenarios, [])}`)];
+    return [
+      createTextBlock(`${scenarios[0]!.rows[0]!.label} in ${formatHeading(scenarios, [])}`),
+      ...assumptions,
+    ];
   const tables = buildGroupTables(run, measured, 'brief');
   if (scenarios.some(({ cluster }) => cluster === 'real'))
     return [...buildConditionBlocks(run), ...buildSystemTables(run), ...tables];
   const tabled = selectFeaturedGroups(run).map(({ group }) => group);
-  return [createTextBlock(formatHeading(scenarios, tabled)), ...tables];
+  return [createTextBlock(formatHeading(scenarios, tabled)), ...tables, ...assumptions];
 }
 
 function conclude(run: Result, statements: readonly FindingStatement[]): Conclusion {
