@@ -63,7 +63,12 @@ export function formatBriefWinnerHeadline(
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   // The sentence that follows says how an unproven winner stands to the budget.
   const limit = `${meetsBudget(winner) || reliesOnThresholds(winner) ? 'within' : 'for a budget of'} ${nameBudget(winner, group)}`;
-  return `${finding.undecided ? 'Fastest proven' : 'Best'}${where} ${limit}: ${formatWinnerNames(names)}.`;
+  return `${finding.undecided ? 'Fastest proven' : formatWinnerTitle(winner)}${where} ${limit}: ${formatWinnerNames(names)}.`;
+}
+
+/** A winner may only be the one that is left, in a run too short to show that it is within the budget. */
+export function formatWinnerTitle(winner: ConfigurationSummary | undefined): string {
+  return winner && meetsBudget(winner) === undefined ? 'Best so far' : 'Best';
 }
 
 /** Continues a brief headline with the faster configurations that are undecided, or else with the winner's gain. */

@@ -114,6 +114,8 @@ test.each([...Array(DRAWS).keys()])('the parts of the page agree on drawn run %i
         expect(overhead, context).toContain(first);
         expect(overhead, context).not.toContain('over budget');
       }
+      if (/^Best(?: in [^:]*)?:/.test(page.title))
+        expect([...advice.values()].join(), context).not.toContain('too short to prove');
       if (best.length > 0 && !page.title.startsWith('Best so far'))
         expect(highlighted, context).toEqual(expect.arrayContaining(best));
       expect(ringed, context).toEqual(expect.arrayContaining(best.slice(0, 1)));
@@ -155,6 +157,15 @@ test('a budget changes no verdict, and lets nothing win that failed a check', as
 test('the only configuration that passes its checks is the best, although it has false positives', async () => {
   const page = await readPage(await htmlOf(buildRun({ 100: STEPS.slice(1, 3) }, 'fixed timeout=1s')), 2, 0);
   expect([page.highlighted, page.advice.get('fixed 2s')]).toEqual([['fixed 2s'], 'Keep it. It is the best.']);
+});
+
+test('a winner that is not proven to be within the budget is only the best so far', async () => {
+  const rivals = [
+    { times: [1000], hours: 50, falsePositives: 33 },
+    { times: [2000], hours: 50, falsePositives: 1 },
+  ];
+  const page = await readPage(await htmlOf(buildRun({ 100: rivals })), BUDGETS.indexOf(0.1), 0);
+  expect(page.title).toBe('Best so far: fixed 2s');
 });
 
 describeInChromium((openPage) => {
