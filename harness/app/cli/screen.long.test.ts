@@ -71,6 +71,10 @@ test.each([
     'Best within 1 false positive per cluster-day: fixed 165s.',
   ],
   [
+    '--nodes 100000 --interval 30s --fault loss:2% -d fixed:135s|165s phi --budget 1/day~per~cluster --simulate 1d',
+    'Best within 1 false positive per cluster-day: fixed 165s.',
+  ],
+  [
     '--fault loss:1% -d fixed phi --fit --budget 1/h --simulate',
     'Best within 1 false positive per link-hour: fixed and phi, which tie.',
   ],
