@@ -16,6 +16,7 @@ import { describeFindings, formatRunHeadline, listStatements, qualifyHeadline } 
 import { createTextBlock, type ReportBlock, type ReportScreen } from '../../model.ts';
 import { buildLiveCaveatBlocks } from '../../programs/sections/live-caveats.ts';
 import { buildRealSystemBlocks, isRedundantWithSystemBlock } from '../../programs/sections/real-systems.ts';
+import { buildSetupBlocks } from '../../programs/sections/supplied-setup.ts';
 import { isDetectorSuite, isSingleDetectorTest } from '../../run-kind.ts';
 import {
   buildCommandBlock,
@@ -75,6 +76,7 @@ export function buildBenchmarkScreen(
     aboveTitle: [
       ...others.flatMap((statement) => buildFindingBlocks(run, statement)),
       ...buildScreenWarningBlocks(run),
+      ...buildSetupBlocks(run, 'brief'),
       ...buildKnownFailureBlocks(run),
       ...buildKnownFailureRemarks(run),
       ...buildLiveCaveatBlocks(run),

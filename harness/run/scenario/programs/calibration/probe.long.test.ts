@@ -55,6 +55,11 @@ test.each([
   expect(stdout).toContain('The client closes its first connection after');
 });
 
+test('a benchmark says too that the client probes', async () => {
+  const { stdout } = await simulateSource(writeClient({}), 'slow-link --trials 1');
+  expect(stdout).toContain('The client closes its first connection after');
+});
+
 test('the connection after the probe is judged', async () => {
   const { failures } = await simulateSource(writeClient({ afterLoss: '() => {}' }), 'server-restart');
   expect(failures).toMatchObject([{ level: 'fail', diagnosis: { rule: 'no-further-attempt' } }]);
