@@ -2,6 +2,7 @@
 import { excusesDisconnection, getCalledNode, getSendingNode, targetsLinks } from '../../../base/effects.ts';
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../base/model/fault.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -146,9 +147,19 @@ function listAttemptsBefore({ sockets, offlineRequests }: Absence, time: Ms): Ti
 /** Returns the spans of the faults that can end a connection or an attempt. */
 function listObstructions({ plan, faultRecords }: RecordedTrial): TimeSpan[] {
   return faultRecords.flatMap(({ faultEvent, began, ended }) => {
-    const { effect } = plan.faultEvents[faultEvent]!;
+    const event = plan.faultEvents[faultEvent]!;
+    const { effect } = event;
+    // A reset spares later connections.
+    if (targetsLinks(effect) && effect.impairment.reset) return { from: began[0], until: began[1] };
     const isOfApplication = (getCalledNode(effect) ?? getSendingNode(effect)) !== undefined;
-    const obstructs = excusesDisconnection(effect) || (targetsLinks(effect) && effect.impairment.reset);
+    const obstructs = excusesDisconnection(effect) || isPassingDelay(event, plan.end);
     return obstructs && !isOfApplication ? { from: began[0], until: ended[1] } : [];
   });
+}
+
+/** A client must be able to connect on a link that is slow for good, as in `slow-handshake`. */
+function isPassingDelay({ effect, until }: FaultEvent, trialEnd: Ms): boolean {
+  if (!targetsLinks(effect) || until >= trialEnd) return false;
+  const { delay = 0, whileUp } = effect.impairment;
+  return delay > 0 && !whileUp;
 }

@@ -80,3 +80,18 @@ test.each([
   const spans = listDeclaredGiveUps(buildConnectionTrial(refuse(limit, events)), 'client');
   expect(spans).toEqual(until === undefined ? [] : [{ from: 10_000, until }]);
 });
+
+test.each([
+  ['that passes excuses', impairAt({ delay: 3000 }, 10_000, 20_000), [{ from: 10_000, until: 60_000 }]],
+  ['that lasts does not excuse', impairAt({ delay: 3000 }, 10_000, 60_000), []],
+  ['that spares handshakes does not excuse', impairAt({ delay: 3000, whileUp: true }, 10_000, 20_000), []],
+])('a delay %s a give-up', (_, delay, expected) => {
+  const trial = buildConnectionTrial({ ...refuse(2, failAt(11_000, 12_000)), faults: [delay] });
+  expect(listDeclaredGiveUps(trial, 'client')).toEqual(expected);
+});
+
+test('a reset does not excuse the attempts that begin after it', () => {
+  const faults = [impairAt({ reset: true }, 10_000, 20_000)];
+  const trial = buildConnectionTrial({ ...refuse(2, failAt(11_000, 12_000)), faults });
+  expect(listDeclaredGiveUps(trial, 'client')).toEqual([]);
+});
