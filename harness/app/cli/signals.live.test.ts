@@ -29,14 +29,7 @@ async function said(run: Run, words: string): Promise<void> {
  * and its standard error.
  */
 async function endAfter(run: Run, signal: NodeJS.Signals): Promise<{ code: number; stderr: string }> {
-  return endNow(run, signal, await listDescendantProcesses(run.pid!));
-}
-
-async function endNow(
-  run: Run,
-  signal: NodeJS.Signals,
-  children: Awaited<ReturnType<typeof listDescendantProcesses>>,
-) {
+  const children = await listDescendantProcesses(run.pid!);
   process.kill(-run.pid!, signal);
   const { exitCode, signal: by, stderr } = await run;
   expect(await findSurvivingProcesses(children)).toEqual([]);
@@ -76,10 +69,16 @@ test.each(moments)(
 );
 
 test('Ctrl-C before flatline is loaded ends it as any other program', async () => {
-  const { cwd, run } = startRun('40s');
-  // Do not list child processes first. There are none yet, and on a busy machine flatline would finish
-  // loading meanwhile.
-  expect(await endNow(run, 'SIGINT', [])).toEqual({ code: 130, stderr: '' });
+  const cwd = createTestFolder();
+  // The process signals itself, because on a busy machine a signal from this test could come too late.
+  const preload = `import { registerHooks } from 'node:module';
+    registerHooks({ load(url, context, next) {
+      if (url.endsWith('/cli/main.ts')) process.kill(process.pid, 'SIGINT');
+      return next(url, context);
+    } });`;
+  const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}` };
+  const { signal, stderr } = await spawnFlatline(['run', 'crash', '-o', 'out'], { cwd, env });
+  expect({ signal, stderr }).toEqual({ signal: 'SIGINT', stderr: '' });
   expect(existsSync(join(cwd, 'out'))).toBe(false);
 });
 
