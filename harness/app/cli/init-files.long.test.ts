@@ -55,7 +55,7 @@ test('creates a project that runs, with a workflow that works from end to end', 
   expect(simulated.output).toContain('\n::notice title=flatline::');
   expect(simulated.output).toContain('\u001b[32mPASS');
   expect(simulated.output).not.toContain('::error');
-  expect(simulated.summary).toMatch(/my-detector passed all checks[\s\S]*\| ✅ pass \|/);
+  expect(simulated.summary).toMatch(/^# PASS {2}\d+ checks[\s\S]*\| my-detector .*\| ✅ pass \|/);
   expect(simulated.summary).not.toContain('inconclusive');
   const { scenarios } = await findSuite('ci');
   expect(listLatestTitles()).toEqual([...scenarios.map((name) => `ci › ${name}`), 'simulated › first']);
@@ -115,7 +115,7 @@ test('the workflow fails a renamed detector', async () => {
   expect(await compareAfterRun('chen', '--update-baseline')).toMatchObject({ exitCode: 0 });
   expect(await compareAfterRun('phi')).toMatchObject({
     exitCode: 1,
-    output: expect.stringMatching(/missing in latest: chen.*::error.*--update-baseline/s),
+    output: expect.stringMatching(/latest lacks chen.*::error.*--update-baseline/s),
   });
 });
 
