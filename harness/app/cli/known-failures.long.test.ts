@@ -40,7 +40,8 @@ test('a known failure stays visible, one that passes is reported, and a new one 
   }
   const failed = await flatline(['run', 'old', 'new', ...flags], { cwd });
   expect(failed.exitCode).toBe(1);
-  expect(failed.stdout).toMatch(/^FAIL {2}new › .* Accepted 1 known failure\.\n/m);
+  expect(failed.stdout).toMatch(/^FAIL {2}new › /m);
+  expect(failed.stdout).toMatch(/^FAIL {2}1 of 2 checks .* Accepted 1 known failure\.$/m);
 });
 
 test('the known failures of a project apply to its merged shards, and to no other project', async () => {
