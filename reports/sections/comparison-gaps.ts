@@ -34,7 +34,8 @@ export function buildUncomparedBlocks(result: CompareResult, policy: ComparisonP
 }
 
 export function hasUncomparedAdvice({ uncompared }: CompareResult, policy: ComparisonPolicy): boolean {
-  return !policy.isAccepted && uncompared.some((part) => part.kind === 'revision' || policy.isFailure(part));
+  const isRevision = ({ kind }: UncomparedPart): boolean => kind === 'revision' || kind === 'row revision';
+  return !policy.isAccepted && uncompared.some((part) => isRevision(part) || policy.isFailure(part));
 }
 
 export function buildSaveBlock(command: string): ReportBlock {
@@ -45,6 +46,8 @@ export function describeUncomparedPart(part: UncomparedPart, { a, b }: CompareRe
   switch (part.kind) {
     case 'revision':
       return `${part.scenario}: measured differently by flatline ${a.flatline} and ${b.flatline}`;
+    case 'row revision':
+      return `${part.scenario}: flatline ${a.flatline} and ${b.flatline} measure ${formatTruncatedList(part.labels)} differently`;
     case 'scenario':
       return `${part.scenario}: ${b.name} did not run this scenario`;
     case 'configurations':
@@ -107,6 +110,7 @@ function describeSuspicions(side: string, suspicions: PersistentSuspicions): str
 export function describeCorrections({ scenarios }: CompareResult): string[] {
   const corrected = scenarios
     .filter(({ revisions }) => !revisions)
+    .map((scenario) => ({ ...scenario, rows: scenario.rows.filter(({ isRevised }) => !isRevised) }))
     .flatMap((scenario) => listComparisonLines(scenario).map(({ comparison }) => ({ scenario, comparison })))
     .filter(({ comparison: { corrected } }) => corrected);
   const groups = Map.groupBy(corrected, ({ comparison }) => {

@@ -1,13 +1,16 @@
 /** Measurement revisions, which tell whether two results were measured in the same way. */
 
+import type { Candidate } from '../model/candidate.ts';
+import type { HeartbeatExchange } from '../model/exchange.ts';
 import type { ScenarioResult } from '../result.ts';
+import type { Row } from './row.ts';
 
 /** The kinds of subject. The model of a system counts as a detector. */
 export type SubjectKind = 'detector' | 'protocol' | 'connection' | 'cluster';
 
 /**
- * Raise a revision, once per release, if a change moves a figure of an unchanged subject of its kind. The
- * test of pinned figures demands it.
+ * Raise a revision, once per release, if a change moves a figure of an unchanged subject of its kind. If it moves
+ * only some detectors or models, add to `ROW_REVISIONS` instead. The test of pinned figures demands either.
  */
 export const MEASUREMENT_REVISIONS: Readonly<Record<SubjectKind, number>> = {
   detector: 12,
@@ -28,4 +31,33 @@ type WithRevision = Pick<ScenarioResult, 'revision'>;
 
 export function haveSameRevision(a: WithRevision, b: WithRevision): boolean {
   return a.revision !== null && a.revision === b.revision;
+}
+
+type AffectsRow = (candidate: Candidate, exchange: HeartbeatExchange) => boolean;
+
+/**
+ * The changes that moved the figures of only some detectors or models, oldest first. Results store the positions,
+ * counted from 1, so only append. Empty the list when the revision of all detectors is raised.
+ */
+const ROW_REVISIONS: readonly AffectsRow[] = [];
+
+/** Returns the field that a scenario stores beside its `revision`. */
+export function describeLatestRowRevision(): Pick<ScenarioResult, 'latestRowRevision'> {
+  return ROW_REVISIONS.length > 0 ? { latestRowRevision: ROW_REVISIONS.length } : {};
+}
+
+export function describeRowRevision(
+  candidate: Candidate,
+  exchange: HeartbeatExchange,
+): Pick<Row, 'revision'> {
+  const revision = 1 + ROW_REVISIONS.findLastIndex((affects) => affects(candidate, exchange));
+  return revision > 0 ? { revision } : {};
+}
+
+/** Whether a row depends on a change that came after the other scenario was measured. */
+export function isRevisedSince(
+  { revision = 0 }: Pick<Row, 'revision'>,
+  { latestRowRevision = 0 }: Pick<ScenarioResult, 'latestRowRevision'>,
+): boolean {
+  return revision > latestRowRevision;
 }

@@ -9,7 +9,7 @@ import { packageRoot } from '../../base/util/host.ts';
 
 export const PINNED_FIGURES_FILE = 'pinned-figures.json';
 
-/** The values of the metrics, by scenario and configuration. */
+/** The values of the metrics, and the row's own `revision` if it has one, by scenario and configuration. */
 export type PinnedFigures = Record<string, Record<string, number>>;
 
 const SUBJECTS_FOLDER = join(packageRoot(), 'harness/dev/testdata/pinned');
@@ -20,6 +20,8 @@ const RUNS: Readonly<Record<SubjectKind, readonly string[]>> = {
     'crash lossy-link gc-pause wan-spikes partition-drop -d fixed:300ms phi chen',
     '--fault loss:2% pause:for=2s,every=5m partition:for=4s,every=10m --transport stream -d fixed:3s akka --trials 2',
     '--fault loss:5% latency:20ms -d system:etcd system:nats system:kubernetes --trials 2',
+    '--fault loss:5% latency:100ms,jitter=20ms -d all --trials 1',
+    '--fault loss:5% latency:100ms,jitter=20ms -d systems --trials 1',
   ],
   protocol: ['crash lossy-link -p swim ring ping --trials 2'],
   connection: ['idle silent server-restart --system ./heartbeat.mjs'],
@@ -47,12 +49,15 @@ export async function measurePinnedFigures(subject: SubjectKind): Promise<Pinned
   for (const [index, args] of RUNS[subject].entries()) {
     const { scenarios } = await simulate(args.split(' '));
     for (const { name, rows } of scenarios) {
-      for (const { label, metrics } of rows) {
+      for (const { label, metrics, revision } of rows) {
         const values = METRICS.flatMap((id) => {
           const value = metrics[id]?.value;
           return typeof value === 'number' ? [[id, Number(value.toPrecision(SIGNIFICANT_DIGITS))]] : [];
         });
-        figures[`run ${index + 1}, ${name}, ${label}`] = Object.fromEntries(values);
+        figures[`run ${index + 1}, ${name}, ${label}`] = {
+          ...Object.fromEntries(values),
+          ...(revision && { revision }),
+        };
       }
     }
   }

@@ -17,8 +17,12 @@ test.each(Object.entries(MEASUREMENT_REVISIONS))(
     ]);
     if (revision > pinned.revision) return;
     const figures = await measurePinnedFigures(subject);
-    expect(figures, `if this change is intended, raise MEASUREMENT_REVISIONS.${subject}`).toEqual(
-      pinned.figures,
-    );
+    // A row that is new, or has another revision of its own, may have any figures.
+    const expected = Object.entries(pinned.figures).map(([row, before]) => [
+      row,
+      figures[row]?.revision === before.revision ? before : expect.any(Object),
+    ]);
+    const advice = `if this change is intended, add to ROW_REVISIONS, or raise MEASUREMENT_REVISIONS.${subject}`;
+    expect(figures, advice).toEqual(expect.objectContaining(Object.fromEntries(expected)));
   },
 );

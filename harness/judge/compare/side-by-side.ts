@@ -1,8 +1,14 @@
 /** Lists the values of two rows that were measured under unequal revisions, and judges none of them. */
+import { isRevisedSince } from '../../base/result/revision.ts';
 import { perCandidateMetrics } from '../scoring/metrics.ts';
 import type { UnjudgedComparison } from './measures.ts';
 import type { MatchedRowPair, ScenarioPair } from './pairs.ts';
 import { priceSides } from './traffic.ts';
+
+/** Whether a change of flatline between the two sides moved the figures of either configuration. */
+export function isRowRevised(pair: ScenarioPair, row: MatchedRowPair): boolean {
+  return isRevisedSince(row.b, pair.a) || isRevisedSince(row.a, pair.b);
+}
 
 export function listValuesSideBySide(pair: ScenarioPair, row: MatchedRowPair): UnjudgedComparison[] {
   const why = `flatline ${pair.a.flatline} and ${pair.b.flatline} measure differently`;

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
 import type { ComparisonSide, ComparisonSideRow } from './result.ts';
@@ -50,6 +50,48 @@ test.for([
   expect(result.verdicts).toEqual({ worse: 0, better: 0, 'no difference': 0, inconclusive: 1 });
   expect(result.scenarios[0].rows[0].comparisons).toMatchObject([{ a: 300, b: 600, ratio: null }]);
   expect(result.uncompared).toEqual([{ kind: 'revision', scenario: 'test' }]);
+});
+
+describe('a row with a revision of its own', () => {
+  /** Both rows detect after `time`. Only `missed` was ever revised. */
+  function buildSide(time: number, revision: number | undefined, latestRowRevision = revision) {
+    const detection = Array.from({ length: 12 }, (_, i) => [time + i]);
+    const side = buildComparisonSide({ fixed: { detection }, missed: { detection } }, { latestRowRevision });
+    const [fixed, missed] = side.scenarios[0].rows;
+    const metrics = { detection_time_mean: { value: time } };
+    return {
+      ...side,
+      scenarios: [{ ...side.scenarios[0], rows: [fixed, { ...missed, metrics, revision }] }],
+    };
+  }
+
+  test.for([
+    [undefined, 1],
+    [1, 2],
+    [2, undefined],
+  ])('is alone in getting no verdict between the revisions %s and %s', ([old, current]) => {
+    const result = compareSides(buildSide(300, old), buildSide(600, current), DEFAULT_TEST_COMPARE_OPTIONS);
+    const [fixed, missed] = result.scenarios[0].rows;
+    expect(fixed.comparisons).toContainEqual(expect.objectContaining({ verdict: 'worse' }));
+    expect(missed.comparisons).toMatchObject([{ a: 300, b: 600, verdict: 'inconclusive' }]);
+    expect(result.uncompared).toEqual([{ kind: 'row revision', scenario: 'test', labels: ['missed'] }]);
+  });
+
+  test('is compared if only other rows were revised since', () => {
+    expect(listParts(buildSide(300, 1), buildSide(300, 1, 2))).toEqual([]);
+  });
+
+  test('can be paired with another detector that the same version measured', () => {
+    const pairs = [
+      ['fixed', 'missed'],
+      ['missed', 'fixed'],
+    ];
+    const result = compareSides(buildSide(300, 1), buildSide(300, 1), {
+      ...DEFAULT_TEST_COMPARE_OPTIONS,
+      pairs,
+    });
+    expect(result.scenarios[0].rows.map(({ isRevised }) => isRevised)).toEqual([undefined, undefined]);
+  });
 });
 
 test.for([
