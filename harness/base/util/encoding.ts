@@ -2,12 +2,14 @@
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { FlatlineError } from './errors.ts';
 
-/** The character that a decoder puts in the place of invalid bytes. */
+/** What a decoder does with invalid bytes: it throws, or replaces them with `REPLACEMENT_CHARACTER`. */
+export type DecodingMode = 'strict' | 'lenient';
+
 export const REPLACEMENT_CHARACTER = '\uFFFD';
 
 /** Returns a decoder for the text that starts with `head`. The decoder drops the byte order mark. */
-export function createTextDecoder(head: Uint8Array): InstanceType<typeof TextDecoder> {
-  return new TextDecoder(getBOMEncoding(head) ?? 'utf-8');
+export function createTextDecoder(head: Uint8Array, mode: DecodingMode): InstanceType<typeof TextDecoder> {
+  return new TextDecoder(getBOMEncoding(head) ?? 'utf-8', { fatal: mode === 'strict' });
 }
 
 /** @param kind what the file is, such as "config file" */

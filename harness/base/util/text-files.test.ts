@@ -83,12 +83,12 @@ describe('a user’s text file', () => {
   });
 
   test.each([
-    ['Latin-1', Buffer.from('a = 8\n# für alle', 'latin1'), 2],
-    ['UTF-16 without a byte order mark', Buffer.from('a = 8', 'utf16le'), 1],
-  ])('readTextFile rejects %s', (_, bytes, line) => {
+    ['Latin-1', Buffer.from('a = 8\n# für alle', 'latin1')],
+    ['UTF-16 without a byte order mark', Buffer.from('a = 8', 'utf16le')],
+  ])('readTextFile rejects %s', (_, bytes) => {
     const path = file(bytes);
     expect(() => readTextFile(path, 'settings file')).toThrow(
-      expect.objectContaining({ code: 'invalid-file', where: `${path}:${line}` }),
+      expect.objectContaining({ code: 'invalid-file', where: path }),
     );
   });
 

@@ -80,11 +80,13 @@ function readUpTo(path: string, maxBytes: number): Buffer | undefined {
  * @param path the file to name in errors
  */
 export function decodeTextFile(bytes: Buffer, path: string, kind: string): string {
-  const text = createTextDecoder(bytes).decode(bytes);
-  // In valid UTF-8, a replacement character is part of the text.
-  const at = text.search(isUtf8(bytes) ? /\0/ : /[\0\uFFFD]/);
-  if (at >= 0) throw notUtf8Error(kind, `${path}:${text.slice(0, at).split('\n').length}`);
-  return text;
+  try {
+    const text = createTextDecoder(bytes, 'strict').decode(bytes);
+    if (!text.includes('\0')) return text;
+  } catch {
+    // Invalid bytes get the same error as binary data.
+  }
+  throw notUtf8Error(kind, path);
 }
 
 const CANNOT_CHANGE = 'cannot change the file';

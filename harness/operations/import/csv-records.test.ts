@@ -5,7 +5,7 @@ import { fc } from '../../dev/testing/scenarios.ts';
 import { forEachCsvRecord } from './csv-records.ts';
 
 const OPTIONS = {
-  record_delimiter: ['\r\n', '\n'],
+  record_delimiter: '\n',
   relax_column_count: true,
   relax_quotes: true,
   skip_empty_lines: true,
@@ -19,9 +19,7 @@ const piece = fc.constantFrom(
   ',',
   '\n',
   '\n',
-  '\r\n',
   'a,b\n',
-  '\r',
   '"',
   '"x,\ny"',
   ';',
@@ -31,9 +29,8 @@ const piece = fc.constantFrom(
 );
 
 async function readInChunks(text, size, separator) {
-  const bytes = Buffer.from(text);
-  const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) =>
-    bytes.subarray(i * size, (i + 1) * size),
+  const chunks = Array.from({ length: Math.ceil(text.length / size) }, (_, i) =>
+    text.slice(i * size, (i + 1) * size),
   );
   const records = [];
   await forEachCsvRecord(Readable.from(chunks), separator, (record, line) => records.push([record, line]));

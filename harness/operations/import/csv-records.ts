@@ -1,6 +1,5 @@
 /** Splits a CSV file into records. */
 import { pipeline } from 'node:stream/promises';
-import { StringDecoder } from 'node:string_decoder';
 import { parse } from 'csv-parse';
 
 const MAX_RECORD_SIZE = 65_536;
@@ -11,13 +10,13 @@ type RecordHandler = (record: string[], line: number) => void;
 
 /** Passes each record to `onRecord`, with the number of its last line. Throws a `CsvError` for bad syntax. */
 export async function forEachCsvRecord(
-  bytes: AsyncIterable<Uint8Array>,
+  chunks: AsyncIterable<string>,
   separator: string,
   onRecord: RecordHandler,
 ): Promise<void> {
   const parser = parse({
     delimiter: separator,
-    record_delimiter: ['\r\n', '\n'],
+    record_delimiter: '\n',
     relax_column_count: true,
     // A title above the table can contain quotes anywhere.
     relax_quotes: true,
@@ -28,7 +27,7 @@ export async function forEachCsvRecord(
       return undefined;
     },
   });
-  await pipeline(consumePlainLines(bytes, separator, onRecord), parser, drain);
+  await pipeline(consumePlainLines(chunks, separator, onRecord), parser, drain);
 }
 
 /**
@@ -36,21 +35,20 @@ export async function forEachCsvRecord(
  * of the file, after an empty line for each of them, so that the parser counts the same lines.
  */
 async function* consumePlainLines(
-  bytes: AsyncIterable<Uint8Array>,
+  chunks: AsyncIterable<string>,
   separator: string,
   onRecord: RecordHandler,
-): AsyncIterable<Uint8Array | string> {
-  const decoder = new StringDecoder('utf8');
+): AsyncIterable<string> {
   let lineCount = 0;
   let rest = '';
   let isPlain = true;
-  for await (const chunk of bytes) {
-    const text = rest + decoder.write(chunk);
+  for await (const chunk of chunks) {
+    const text = rest + chunk;
     let from = 0;
     while (isPlain) {
       const end = text.indexOf('\n', from);
-      const line = text.slice(from, end < 0 ? undefined : end - Number(text[end - 1] === '\r'));
-      isPlain = line.length <= MAX_PLAIN_LINE_CHARS && (end < 0 || !/["\r]/.test(line));
+      const line = text.slice(from, end < 0 ? undefined : end);
+      isPlain = line.length <= MAX_PLAIN_LINE_CHARS && (end < 0 || !line.includes('"'));
       if (!isPlain || end < 0) break;
       lineCount++;
       if (line !== '') onRecord(splitLine(line, separator), lineCount);
@@ -62,7 +60,6 @@ async function* consumePlainLines(
     lineCount = 0;
     rest = '';
   }
-  rest += decoder.end();
   if (rest !== '') yield '\n'.repeat(lineCount) + rest;
 }
 

@@ -54,11 +54,9 @@ const fping: ImportFormat = {
       });
     const probes = new FpingLogReader(job);
     job.unused.resolutionHint = 'remove the lines that fping did not write';
-    await forEachLogLine(
-      job.log,
-      (text, fields, ended) => probes.addLine(text, fields, ended),
-      MAX_LINE_LENGTH,
-    );
+    await forEachLogLine(job.log, (text, fields, ended) => probes.addLine(text, fields, ended), {
+      maxLength: MAX_LINE_LENGTH,
+    });
     return await probes.convert();
   },
 };

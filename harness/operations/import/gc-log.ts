@@ -53,7 +53,6 @@ const gcLog: ImportFormat = {
   description:
     'a JVM log from -Xlog:gc*, -Xlog:safepoint or -Xloggc; flatline simulates a heartbeat sender that stops during each logged pause',
   options: ['stalled', 'delay'],
-  acceptsUndecodedText: true,
   recognize: (head) =>
     head
       .map((line) => line.replace(CONTAINER_PREFIX, ''))
@@ -72,10 +71,12 @@ const gcLog: ImportFormat = {
       pauses.push(pause.from);
       pauses.push(pause.until);
     };
-    await forEachLogLine(log, (text, fields) => {
+    const readLine = (text: string, fields: LineFieldParser): void => {
       add(reader.line(text, fields));
       assertWithinHeartbeatLimit(fields, reader.end - reader.start, 1000 * interval);
-    });
+    };
+    // A JVM writes paths and its own messages in the local code page.
+    await forEachLogLine(log, readLine, { decoding: 'lenient' });
     add(reader.last);
     if (reader.isCutOff) job.warn('ignored the last pause because its entry is truncated');
     if (pauses.length === 0) {

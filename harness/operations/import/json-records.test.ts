@@ -9,9 +9,7 @@ async function linesOf(text: string, size = text.length): Promise<string[]> {
   );
   const { signal } = new AbortController();
   const log = await flattenJsonLogExport(await openTextLog(Readable.from(blocks), 'export.json', signal));
-  const found: Uint8Array[] = [];
-  for await (const block of log.bytes) found.push(block);
-  return Buffer.concat(found).toString().trimEnd().split('\n');
+  return (await Array.fromAsync(log.read())).join('').trimEnd().split('\n');
 }
 
 const TIMES = ['2026-12-01T08:00:00Z', '2026-12-01T08:00:04Z'];

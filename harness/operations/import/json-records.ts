@@ -23,7 +23,7 @@ const TIME = /\d:\d\d:\d\d|"(?:@?timestamp|_?time|ts|__REALTIME_TIMESTAMP)"\s*:\
 export async function flattenJsonLogExport(log: TextLogSource): Promise<TextLogSource> {
   const depth = findRecordDepth(log.head.join('\n'));
   if (depth === undefined) return log;
-  const blocks = extractRecords(depth, log.bytes);
+  const blocks = extractRecords(depth, log.read('lenient'));
   let buffered: string[] = [];
   let next = await blocks.next();
   for (let size = 0; !next.done && size < MAX_SORTED_CHARACTERS; next = await blocks.next()) {
@@ -36,11 +36,11 @@ export async function flattenJsonLogExport(log: TextLogSource): Promise<TextLogS
   return {
     file: log.file,
     head: buffered.slice(0, 200),
-    bytes: (async function* () {
-      if (buffered.length > 0) yield Buffer.from(`${buffered.join('\n')}\n`);
+    async *read() {
+      if (buffered.length > 0) yield `${buffered.join('\n')}\n`;
       for (; !next.done; next = await blocks.next())
-        if (next.value.length > 0) yield Buffer.from(`${next.value.join('\n')}\n`);
-    })(),
+        if (next.value.length > 0) yield `${next.value.join('\n')}\n`;
+    },
   };
 }
 
@@ -102,14 +102,12 @@ function findRecordDepth(head: string): number | undefined {
 }
 
 /** Yields, for each chunk of input, the records at `depth` that end in that chunk. */
-async function* extractRecords(depth: number, bytes: TextLogSource['bytes']): AsyncGenerator<string[]> {
-  const decoder = new TextDecoder();
+async function* extractRecords(depth: number, chunks: AsyncIterable<string>): AsyncGenerator<string[]> {
   const brackets = new BracketScanner();
   const openBrackets: string[] = [];
   let parts: string[] = [];
   let isOpen = false;
-  for await (const chunk of bytes) {
-    const text = decoder.decode(chunk, { stream: true });
+  for await (const text of chunks) {
     const records: string[] = [];
     let from = 0;
     brackets.read(text, (bracket, at) => {

@@ -80,7 +80,7 @@ async function eachObject(
     text = '';
     each(object, start);
   };
-  await forEachLogLine(job.log, handle, MAX_OBJECT_LENGTH);
+  await forEachLogLine(job.log, handle, { maxLength: MAX_OBJECT_LENGTH });
   if (text !== '') warnTruncated();
 }
 

@@ -32,6 +32,12 @@ describe('forEachLogLine', () => {
     ]);
   });
 
+  test('counts a line break once that is split between two chunks, and ends a line at a bare CR', async () => {
+    const first = 'a'.repeat(65_535);
+    const lines = await linesOf(Readable.from([Buffer.from(`${first}\r`), Buffer.from('\nb\rc\r')]));
+    expect(lines.map(([, line]) => line)).toEqual([1, 2, 3]);
+  });
+
   test('leaves out colours, special spaces, and spaces at the end', async () => {
     expect((await linesOf(chunked('\u001B[32ma\u001B[0m\u00A0b \r\nc'))).map(([text]) => text)).toEqual([
       'a b',

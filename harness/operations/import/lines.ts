@@ -5,7 +5,7 @@ import { addAbortSignal, pipeline, Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { createGunzip } from 'node:zlib';
 import { quoteInputLine } from '../../base/unread.ts';
-import { createTextDecoder } from '../../base/util/encoding.ts';
+import { createTextDecoder, type DecodingMode, notUtf8Error } from '../../base/util/encoding.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
 import { splitDuration } from './durations.ts';
@@ -19,8 +19,14 @@ export interface TextLogSource {
   readonly file: string;
   /** The first complete lines, without line breaks. */
   readonly head: readonly string[];
-  /** The whole content, decompressed, in UTF-8 and with LF or CRLF line endings. U+FFFD replaces invalid bytes. */
-  readonly bytes: AsyncIterable<Uint8Array>;
+  /** Yields the whole content in chunks, decompressed and with LF line endings. */
+  read(mode?: DecodingMode): AsyncIterable<string>;
+}
+
+interface LineReadingOptions {
+  readonly maxLength?: number;
+  /** Defaults to `strict`. */
+  readonly decoding?: DecodingMode;
 }
 
 const MAX_LINE_LENGTH = 65_536;
@@ -33,9 +39,8 @@ const MAX_LINE_LENGTH = 65_536;
 export async function forEachLogLine(
   log: TextLogSource,
   each: (text: string, fields: LineFieldParser, ended: boolean) => void,
-  maxLength = MAX_LINE_LENGTH,
+  { maxLength = MAX_LINE_LENGTH, decoding }: LineReadingOptions = {},
 ): Promise<void> {
-  const decoder = new TextDecoder();
   const fields = new LineFieldParser(log.file);
   let rest = '';
   const handle = (line: string, ended: boolean): void => {
@@ -46,8 +51,8 @@ export async function forEachLogLine(
     const text = stripTerminalFormatting(line);
     if (text !== '') each(text, fields, ended);
   };
-  for await (const chunk of log.bytes) {
-    const text = rest + decoder.decode(chunk, { stream: true });
+  for await (const chunk of log.read(decoding)) {
+    const text = rest + chunk;
     let from = 0;
     for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', from)) {
       handle(text.slice(from, end), true);
@@ -161,6 +166,7 @@ export function formatMicros(micros: number): string {
 export const STDIN_DISPLAY_NAME = 'standard input';
 /** The number of bytes that are read ahead to detect the format. */
 const HEAD_BYTES = 65_536;
+const LINE_END = /\r\n?/g;
 const GZIP_SIGNATURE = Buffer.from([0x1f, 0x8b]);
 const PACKET_CAPTURE_SIGNATURES = ['d4c3b2a1', 'a1b2c3d4', '4d3cb2a1', 'a1b23c4d', '0a0d0d0a'].map((hex) =>
   Buffer.from(hex, 'hex'),
@@ -188,30 +194,41 @@ export async function openTextLog(source: Readable, path: string, stop: AbortSig
     pipeline(Readable.from(start.bytes), gunzip, () => undefined);
     start = await peek(gunzip, path);
   }
-  requireText(start.head, path, compressed);
-  const text = await peek(convertToUtf8(start.bytes, start.head), path, removeLeadingPrompt);
-  return { file, head: completeLines(text.head), bytes: text.bytes };
+  const { head, bytes } = start;
+  const headText = createTextDecoder(head, 'lenient').decode(head, { stream: true });
+  requireText(head, headText, path, compressed);
+  return {
+    file,
+    head: completeLines(removeLeadingPrompt(headText.replaceAll(LINE_END, '\n'))),
+    read: (mode = 'strict') => decodeChunks(bytes, createTextDecoder(head, mode), file),
+  };
 }
 
-async function* convertToUtf8(bytes: AsyncIterable<Uint8Array>, head: Buffer): AsyncIterable<Uint8Array> {
-  const decoder = createTextDecoder(head);
-  // Classic Mac OS ends lines with a bare carriage return, as Excel's "CSV (Macintosh)" still does.
-  const isMac = head.includes('\r') && !head.includes('\n');
+async function* decodeChunks(
+  bytes: AsyncIterable<Uint8Array>,
+  decoder: ReturnType<typeof createTextDecoder>,
+  file: string,
+): AsyncIterable<string> {
+  let previous: string | undefined;
   // The decoder is not flushed, because a log that still grows can end within a character.
   for await (const chunk of bytes) {
-    const text = decoder.decode(chunk, { stream: true });
-    yield Buffer.from(isMac ? text.replaceAll('\r', '\n') : text);
+    let text: string;
+    try {
+      text = decoder.decode(chunk, { stream: true });
+    } catch {
+      throw notUtf8Error('log', file);
+    }
+    const endsSplitLine = previous?.endsWith('\r') && text.startsWith('\n');
+    const lines = text.slice(endsSplitLine ? 1 : 0).replaceAll(LINE_END, '\n');
+    yield previous === undefined ? removeLeadingPrompt(lines) : lines;
+    previous = text;
   }
 }
 
-/**
- * Returns the first bytes of a stream, and the whole stream.
- * @param editHead Changes the first bytes in both.
- */
+/** Returns the first bytes of a stream, and the whole stream, whose first chunk they are. */
 async function peek(
   source: AsyncIterable<Uint8Array>,
   path: string,
-  editHead: (head: Buffer) => Buffer = (head) => head,
 ): Promise<{ head: Buffer; bytes: AsyncIterable<Uint8Array> }> {
   const rest = source[Symbol.asyncIterator]();
   const next = async (): Promise<IteratorResult<Uint8Array>> => {
@@ -230,7 +247,7 @@ async function peek(
     chunks.push(chunk.value);
     bytes += chunk.value.length;
   }
-  const head = editHead(Buffer.concat(chunks));
+  const head = Buffer.concat(chunks);
   return {
     head,
     bytes: (async function* () {
@@ -251,7 +268,7 @@ function asReadError(error: unknown, path: string): unknown {
   });
 }
 
-function requireText(head: Buffer, path: string, compressed: boolean): void {
+function requireText(head: Buffer, text: string, path: string, compressed: boolean): void {
   const argument = path === STDIN_DISPLAY_NAME ? '-' : path;
   const startsWith = (signature: Buffer): boolean => head.subarray(0, signature.length).equals(signature);
   const reject = (message: string, fix?: string): never => {
@@ -275,7 +292,7 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
       'this file is a spreadsheet or an archive, not text',
       'save the sheet as CSV, or extract the archive',
     );
-  if (createTextDecoder(head).decode(head).includes('\0'))
+  if (text.includes('\0'))
     reject(
       'this file contains NUL characters, so it is binary, damaged, or UTF-16 without a byte order mark',
       'if it is text, save it as UTF-8',
@@ -286,8 +303,8 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
  * Splits the start of a log into non-blank lines. The last line may be incomplete, so it is dropped unless it
  * is the only line.
  */
-function completeLines(head: Buffer): string[] {
-  const lines = head.toString().split(/\r?\n/);
+function completeLines(head: string): string[] {
+  const lines = head.split('\n');
   const complete = lines.length > 1 ? lines.slice(0, -1) : lines;
   return complete.filter((line) => line.trim() !== '');
 }

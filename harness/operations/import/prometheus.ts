@@ -66,20 +66,19 @@ const prometheus: ImportFormat = {
 };
 export default prometheus;
 
-async function readResponse({ bytes, file }: TextLogSource): Promise<ApiResponse> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of bytes) {
-    size += chunk.length;
-    if (size > MAX_RESPONSE_BYTES)
+async function readResponse(log: TextLogSource): Promise<ApiResponse> {
+  const { file } = log;
+  let text = '';
+  for await (const chunk of log.read()) {
+    text += chunk;
+    if (text.length > MAX_RESPONSE_BYTES)
       throw new FlatlineError('too-large', 'the response is larger than 100 MB', {
         where: file,
         fix: 'query fewer series or a shorter range',
       });
-    chunks.push(chunk);
   }
   try {
-    return JSON.parse(new TextDecoder().decode(Buffer.concat(chunks))) ?? {};
+    return JSON.parse(text) ?? {};
   } catch (error) {
     throw invalidResponseError(file, `the file is not one complete JSON value: ${getErrorMessage(error)}`);
   }

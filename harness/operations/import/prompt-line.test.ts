@@ -12,13 +12,13 @@ test.each([
   '/ # ./probe.sh',
   'PS C:\\Users\\Ana> type probes.csv',
 ])('empties the line %j', (line) => {
-  expect(removeLeadingPrompt(Buffer.from(`\n${line}\r\n1\n`)).toString()).toBe('\n\r\n1\n');
+  expect(removeLeadingPrompt(`\n${line}\r\n1\n`)).toBe('\n\r\n1\n');
 });
 
 test.each(['# seq,sent_ms,arrived_ms', '# ping ms,time', '% loss;time', 'rabbit@db1 is up', '1\n$ ls'])(
   'keeps %j',
   (text) => {
-    expect(removeLeadingPrompt(Buffer.from(text)).toString()).toBe(text);
+    expect(removeLeadingPrompt(text)).toBe(text);
   },
 );
 

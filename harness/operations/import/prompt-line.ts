@@ -18,11 +18,10 @@ const AMBIGUOUS_PROMPT =
 /**
  * Empties the first non-blank line if it is a prompt. Its line break stays, so that line numbers do not
  * change.
- * @param head The start of a log, in UTF-8.
  */
-export function removeLeadingPrompt(head: Buffer): Buffer {
-  const [start, blank = '', line = ''] = /^(\s*)(.*)/.exec(head.toString())!;
+export function removeLeadingPrompt(head: string): string {
+  const [start, blank = '', line = ''] = /^(\s*)(.*)/.exec(head)!;
   const text = stripVTControlCharacters(line);
-  if (![...PROMPTS, AMBIGUOUS_PROMPT].some((prompt) => prompt.test(text))) return head;
-  return Buffer.concat([Buffer.from(blank), head.subarray(Buffer.byteLength(start))]);
+  const isPrompt = [...PROMPTS, AMBIGUOUS_PROMPT].some((prompt) => prompt.test(text));
+  return isPrompt ? blank + head.slice(start.length) : head;
 }

@@ -91,11 +91,8 @@ const RECOGNIZING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
   'slow',
 ]);
 
-/**
- * The longest log line that is accepted. The limit is high, because some systems log all their settings on
- * one line.
- */
-const MAX_LINE_LENGTH = 16 * 1024 * 1024;
+/** Some systems log all their settings on one line, and any of them may log bytes that are no text. */
+const LINE_READING = { maxLength: 16 * 1024 * 1024, decoding: 'lenient' } as const;
 
 /** A node that resumes its failure detection logs the overdue suspicions within this time. A judgement call. */
 const MAX_OVERDUE_DELAY_MS: Ms = 1000;
@@ -206,7 +203,7 @@ export async function readSystemLog(
         leftovers.explain(last);
       }
     };
-    await forEachLogLine(log, handle, MAX_LINE_LENGTH);
+    await forEachLogLine(log, handle, LINE_READING);
   }
   const isEmpty =
     [events, slow, failovers, stepDowns].every((list) => list.length === 0) &&
@@ -349,7 +346,7 @@ export async function detectSystemsInLog(
     const families = Map.groupBy(names.toReversed(), stripVariantFromName);
     for (const [first] of families.values()) matchedSystems.add(first!);
   };
-  await forEachLogLine(await flattenJsonLogExport(log), handle, MAX_LINE_LENGTH);
+  await forEachLogLine(await flattenJsonLogExport(log), handle, LINE_READING);
   return [...matchedSystems];
 }
 
