@@ -1,6 +1,12 @@
 import * as z from 'zod';
 import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
-import { type DelayQuantiles, delayAt, parseDelayQuantiles } from '../../harness/base/stats/delays.ts';
+import {
+  type DelayQuantiles,
+  delayAt,
+  formatDelayQuantiles,
+  parseDelayQuantiles,
+} from '../../harness/base/stats/delays.ts';
+import { formatDurationExact } from '../../harness/base/util/format-time.ts';
 import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 
 /** Multiples of this step spread evenly over [0, 1), and apart from the golden ratio that samples heartbeats. */
@@ -14,21 +20,20 @@ export default defineWrapper<DelayQuantiles>({
   name: 'randomDelay',
   cite: 'client-go’s jittered polls of a lease, memberlist’s probes in random order',
   value: z
-    .union([
-      z.string().transform((text, context): DelayQuantiles => {
+    .codec(z.string(), z.custom<DelayQuantiles>(), {
+      decode(text, { issues }) {
         const distribution = parseDelayQuantiles(text);
         if (distribution) return distribution;
-        context.addIssue({
-          code: 'custom',
-          message: `expected increasing durations such as "0s:2s" or "0s:1s@90%:5s", not "${text}"`,
-        });
+        const message = `expected increasing durations such as "0s:2s" or "0s:1s@90%:5s", not "${text}"`;
+        issues.push({ code: 'custom', message, input: text });
         return z.NEVER;
-      }),
-    ])
+      },
+      encode: (distribution) => formatDelayQuantiles(distribution, formatDurationExact),
+    })
     .meta({ examples: ['0s:2s', '0s:1s@90%:5s'] })
     .describe(
       'A random delay that is added to each deadline. `0s:2s` is uniform, and `0s:1s@90%:5s` has a p90 of 1 s and a maximum of 5 s.',
-    ) as unknown as z.ZodType<DelayQuantiles>,
+    ),
   wrap: (inner, distribution, { phase = 0 }) => {
     let quantile = phase;
     return withAdjustedDeadline(inner, (deadline) => {

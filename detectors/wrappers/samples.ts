@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { type Detector, type DetectorContext, defineWrapper } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model/cluster.ts';
+import { formatDurationExact } from '../../harness/base/util/format-time.ts';
 import { parseDuration } from '../../harness/base/util/units.ts';
 
 type Policy =
@@ -14,21 +15,20 @@ export default defineWrapper<Policy>({
   name: 'samples',
   cite: 'Akka’s PhiAccrualFailureDetector (skip-if-suspected), Cassandra’s FailureDetector (drop-above)',
   value: z
-    .union([
-      z.string().transform((text, context): Policy => {
+    .codec(z.string(), z.custom<Policy>(), {
+      decode(text, { issues }) {
         const policy = parsePolicy(text);
         if (policy) return policy;
-        context.addIssue({
-          code: 'custom',
-          message: `expected "keep", "skip-if-suspected", "drop-above:2s" or "clamp:2s", not "${text}"`,
-        });
+        const message = `expected "keep", "skip-if-suspected", "drop-above:2s" or "clamp:2s", not "${text}"`;
+        issues.push({ code: 'custom', message, input: text });
         return z.NEVER;
-      }),
-    ])
+      },
+      encode: formatPolicy,
+    })
     .meta({ examples: ['skip-if-suspected', 'drop-above:2s', 'clamp:2s'] })
     .describe(
       'Which gaps between heartbeats the detector learns from. `keep` uses all gaps, and `skip-if-suspected` ignores gaps that caused a suspicion. `drop-above:2s` ignores longer gaps, and `clamp:2s` caps them. With `keep`, an outage slows detection until its gap leaves the window.',
-    ) as unknown as z.ZodType<Policy>,
+    ),
   wrap: (inner, policy, context) =>
     policy.keep === 'all' ? inner : new FilteredGaps(inner, policy, context),
 });
@@ -40,6 +40,11 @@ function parsePolicy(text: string): Policy | undefined {
   const limit = parseDuration(length);
   if (name === undefined || limit === undefined || limit <= 0) return undefined;
   return { keep: name === 'clamp' ? 'clamped' : 'below', limit };
+}
+
+function formatPolicy(policy: Policy): string {
+  if (!('limit' in policy)) return policy.keep === 'all' ? 'keep' : 'skip-if-suspected';
+  return `${policy.keep === 'clamped' ? 'clamp' : 'drop-above'}:${formatDurationExact(policy.limit)}`;
 }
 
 class FilteredGaps implements Detector {

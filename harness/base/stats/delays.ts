@@ -31,10 +31,13 @@ export function parseDelayQuantiles(text: string): DelayQuantiles | undefined {
   return points.length > 1 && increases ? points : undefined;
 }
 
-export function formatDelayQuantiles(distribution: DelayQuantiles): string {
+export function formatDelayQuantiles(
+  distribution: DelayQuantiles,
+  formatDelay = (delay: Ms): string => `${Number(delay.toFixed(3))}ms`,
+): string {
   return distribution
     .map(({ quantile, delay }) => {
-      const duration = `${Number(delay.toFixed(3))}ms`;
+      const duration = formatDelay(delay);
       return quantile > 0 && quantile < 1 ? `${duration}@${Number((100 * quantile).toFixed(6))}%` : duration;
     })
     .join(':');

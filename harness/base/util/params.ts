@@ -120,7 +120,17 @@ export function isIntegerParam(schema: ParamSchema, name: string): boolean {
 
 function toAcceptedSyntax(type: z.core.$ZodType | undefined, value: unknown): unknown {
   const accepts = (written: unknown): boolean => type !== undefined && z.safeParse(type, written).success;
-  if (typeof value !== 'number' || accepts(value)) return value;
+  if (accepts(value)) return value;
+  if (typeof value !== 'number') return encodeParamValue(type, value) ?? value;
   const texts = [formatDurationExact(value), `${Number((100 * value).toPrecision(12))}%`];
   return texts.find(accepts) ?? value;
+}
+
+/** Returns the input that parses to this value, or undefined if the schema has a transform without an inverse. */
+export function encodeParamValue(type: z.core.$ZodType | undefined, value: unknown): unknown {
+  try {
+    return type && z.safeEncode(type, value).data;
+  } catch {
+    return undefined;
+  }
 }

@@ -5,7 +5,7 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
-import { isIntegerParam } from '../../base/util/params.ts';
+import { encodeParamValue, isIntegerParam } from '../../base/util/params.ts';
 import { splitLabelIntoNameAndParams } from './label.ts';
 
 /**
@@ -36,15 +36,19 @@ export function readDetectorGrid(
 
 type ParamText = string | number | boolean;
 
+/** Leaves out a value that cannot be written, which is one that a user's schema has transformed into an object. */
 export function formatDetectorParamValues(
   { params: schema }: Pick<DetectorDefinition, 'params'>,
   params: Readonly<Record<string, unknown>>,
 ): Record<string, ParamText> {
   const properties = getParamSchemas(schema);
-  const given = Object.entries(params).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(
-    given.map(([name, value]) => [name, formatParamValue(value, properties.get(name)?.unit)]),
-  );
+  const texts = Object.entries(params).map(([name, value]) => [
+    name,
+    typeof value === 'object'
+      ? encodeParamValue(schema.shape[name], value)
+      : formatParamValue(value, properties.get(name)?.unit),
+  ]);
+  return Object.fromEntries(texts.filter(([, text]) => text !== undefined));
 }
 
 /** Lists the parameters of a detector that its label omits, as in `grace=17s`. */
@@ -76,23 +80,11 @@ const getParamSchemas = memoizeWeak((schema: DetectorDefinition['params']): Map<
   return new Map(Object.entries(properties) as [string, Property][]);
 });
 
-function formatParamValue(value: unknown, unit: unknown): ParamText {
-  if (typeof value === 'object') {
-    const { keep, limit = 0 } = value as SamplePolicy;
-    return {
-      all: 'keep',
-      unsuspected: 'skip-if-suspected',
-      below: `drop-above:${formatDurationExact(limit)}`,
-      clamped: `clamp:${formatDurationExact(limit)}`,
-    }[keep];
-  }
-  if (unit === 'ms') return formatDurationExact(value as number);
-  if (unit === '%') return `${Number((100 * (value as number)).toPrecision(12))}%`;
-  return value as ParamText;
+function formatParamValue(value: unknown, unit: unknown): unknown {
+  if (typeof value !== 'number') return value;
+  if (unit === 'ms') return formatDurationExact(value);
+  return unit === '%' ? `${Number((100 * value).toPrecision(12))}%` : value;
 }
-
-/** The value of the `samples` parameter, which is the only parameter whose value is an object. */
-type SamplePolicy = { readonly keep: 'all' | 'unsuspected' | 'below' | 'clamped'; readonly limit?: Ms };
 
 /** Lists a candidate's setting, and that setting with each value of the grid that the user has not replaced. */
 export function listWrittenSettings(

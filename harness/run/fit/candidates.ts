@@ -1,5 +1,6 @@
 /** Converts between the candidates of a run and the subjects and results of a search. */
 
+import * as z from 'zod';
 import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
@@ -11,7 +12,6 @@ import {
   toWrittenParams,
 } from '../../judge/candidates/label.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
-import { formatDetectorParamValues } from '../../judge/candidates/param-values.ts';
 import { formatDetectorReference } from '../../judge/candidates/reference.ts';
 import { listFreeAxes, type SearchSubject } from '../../judge/scoring/margins/ranges.ts';
 import type { DetectorFit } from '../../judge/tuning/search/fit-detector.ts';
@@ -56,10 +56,9 @@ export async function applyFit(
   const setting = { label, writtenLabel, argument, outcome, ...(heldOut.length > 0 && { heldOut }) };
   if (outcome.kind === 'not fitted') return { candidate: { ...written, label }, setting };
   const definition = await loadDetector(written);
-  const params = definition.params.parse({
-    ...formatDetectorParamValues(definition, written.params),
-    ...changes,
-  });
+  const { shape } = definition.params;
+  const fitted = Object.entries(changes).map(([name, text]) => [name, z.parse(shape[name]!, text)]);
+  const params = { ...written.params, ...Object.fromEntries(fitted) };
   const candidate = { ...written, label, writtenLabel, writtenParams, params };
   // A built-in detector's defaults are nobody's setting, and a further replay of a program is dear.
   if (written.file === undefined || isExternalProgram(written.file)) return { candidate, setting };

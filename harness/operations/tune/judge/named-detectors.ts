@@ -84,7 +84,7 @@ export function formatSpec(
   { params, writtenParams = {}, modelledSystem, scale, interval }: Candidate,
   changed: readonly string[] = [],
 ): string {
-  const texts = formatDetectorParamValues(definition, params);
+  const texts = { ...writtenParams, ...formatDetectorParamValues(definition, params) };
   const own = [...changed, ...pinned].filter((name) => name in texts).map((name) => [name, texts[name]]);
   const values =
     modelledSystem === undefined
