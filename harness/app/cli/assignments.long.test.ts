@@ -32,9 +32,20 @@ test('a parameter of your own detector may contain =', () => {
   expect(parseDetectorFlag('./mine.ts:key=YQ==,k=2').with).toEqual({ key: 'YQ==', k: 2 });
 });
 
-test('a second --system replaces the first with a warning', async () => {
+test('a second --system adds a column to the table of tune, and replaces the first on a trace', async () => {
+  const cwd = createTestFolder();
   const flags = ['--system', 'kafka:heartbeat.interval.ms=5s', '--system', 'kafka:session.timeout.ms=20s'];
-  const { stderr, stdout } = await flatline(['tune', ...flags, '--json'], { cwd: createTestFolder() });
+  const table = await flatline(['tune', ...flags, '--json'], { cwd });
+  expect(table.stderr).not.toContain('more than once');
+  expect(JSON.parse(table.stdout).settings).toMatchObject([
+    { interval: 5000, detection: { worst: 45_000 } },
+    { interval: 3000, detection: { worst: 20_000 } },
+  ]);
+
+  await flatline('trace generate --model lan --interval 1s --for 10m -o lan.fltrace'.split(' '), { cwd });
+  const { stderr, stdout } = await flatline(['tune', 'lan.fltrace', ...flags, '--json', '--jobs', '1'], {
+    cwd,
+  });
   expect(stderr).toContain('--system is given more than once');
   expect(JSON.parse(stdout).today).toMatchObject({
     'session.timeout.ms': 20_000,

@@ -11,7 +11,10 @@ import type { Terminal } from './terminal.ts';
  */
 export function warnIfSystemFlagRepeated(flag: unknown, argv: readonly string[], terminal: Terminal): void {
   const uses = argv.filter((word) => word === '--system' || word.startsWith('--system='));
-  if (typeof flag !== 'string' || uses.length < 2) return;
+  if (typeof flag === 'string' && uses.length > 1) warnOfRepeatedSystemFlag(terminal);
+}
+
+export function warnOfRepeatedSystemFlag(terminal: Terminal): void {
   terminal.warn({
     message:
       '--system is given more than once; using only the last one. To pass several settings, separate them with commas: name:a=1s,b=2s',

@@ -9,7 +9,7 @@ import { publishTuneReport, type TuneOutputOptions } from './output.ts';
 import { tuneEachSystem } from './several.ts';
 
 export interface SettingsFlags extends UnreadInputOptions {
-  readonly system?: string;
+  readonly system?: string | undefined;
   readonly settings?: readonly string[];
   readonly detector?: readonly string[];
   readonly target?: readonly string[];
@@ -44,12 +44,12 @@ function toModelSpec(system: string): string {
 }
 
 export async function showSettings(
-  furtherSystems: readonly string[],
+  systems: readonly string[],
   flags: SettingsFlags,
   output: TuneOutputOptions,
 ): Promise<void> {
-  const { system, detector = [], settings: files = [] } = flags;
-  const named = [...[system ?? [], furtherSystems].flat().map(toModelSpec), ...detector];
+  const { detector = [], settings: files = [] } = flags;
+  const named = [...systems.map(toModelSpec), ...detector];
   if (named.length > 0) return showAnswer(named, files, flags, output);
   if (files.length === 0)
     throw new FlatlineError('missing-value', `nothing to tune${flags.network ? ' for --network' : ''}`, {
