@@ -34,6 +34,21 @@ test.each([
   );
 });
 
+test('with round trips, a kept count grows with a lost reply, but not with a late one', () => {
+  const params = missedDetector.params.parse({ mode: 'slot', misses: 5, reset: 'never' });
+  const missed = missedDetector.create(params, { interval: 100, roundTrip: true });
+  // The reply at 1210 ms leaves the slot from 1100 ms empty, and the reply to ping 3 is lost.
+  const replies = [
+    [1000, 0],
+    [1210, 1],
+    [1220, 2],
+    [1420, 4],
+  ];
+  expect(replies.map(([at, seq]) => missed.heartbeat(at, seq, 1000 + 100 * seq))).toEqual([
+    1600, 1800, 1800, 1900,
+  ]);
+});
+
 function createPingCounter(roundTrip: true | undefined) {
   const params = missedDetector.params.parse({ mode: 'ping', misses: 2, grace: '30ms' });
   return missedDetector.create(params, { interval: 100, roundTrip });

@@ -39,7 +39,13 @@ type AffectsRow = (candidate: Candidate, exchange: HeartbeatExchange) => boolean
  * The changes that moved the figures of only some detectors or models, oldest first. Results store the positions,
  * counted from 1, so only append. Empty the list when the revision of all detectors is raised.
  */
-const ROW_REVISIONS: readonly AffectsRow[] = [];
+const ROW_REVISIONS: readonly AffectsRow[] = [
+  // A fit keeps the random delay.
+  ({ writtenLabel, params }) => writtenLabel !== undefined && params['randomDelay'] !== undefined,
+  // A count that outlives a reply counts failed probes, not empty slots.
+  ({ detector, file, params }, { roundTrip }) =>
+    detector === 'missed' && !file && params['reset'] !== 'on-success' && roundTrip === true,
+];
 
 /** Returns the field that a scenario stores beside its `revision`. */
 export function describeLatestRowRevision(): Pick<ScenarioResult, 'latestRowRevision'> {
