@@ -9,7 +9,7 @@ import { listDurationParams } from '../../base/util/params.ts';
 import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { HOUR, parseDuration } from '../../base/util/units.ts';
-import { PeerMonitor } from './monitor.ts';
+import { OpinionTracker } from './opinion-tracker.ts';
 import { findWrittenTime } from './timeout.ts';
 
 export interface FoundDetector {
@@ -73,14 +73,14 @@ export function smokeTestDetector(
       `the detector has no heartbeat() method${didYouMean('heartbeat', Object.keys(detector ?? {}))}`,
     );
   };
-  const monitor = new PeerMonitor(create, () => undefined);
+  const tracker = new OpinionTracker(create, () => undefined);
   // The start time is large, so that a returned timeout can be told apart from an absolute deadline.
   const start = 1000 * HOUR;
   let latest = Number.NEGATIVE_INFINITY;
   for (let seq = 0; seq < 20; seq++) {
     const at = start + seq * interval;
-    monitor.heartbeat(at, seq, at);
-    latest = Math.max(latest, monitor.deadline);
+    tracker.heartbeat(at, seq, at);
+    latest = Math.max(latest, tracker.deadline);
   }
   if (latest > 0 && latest < start / 2)
     throw new RangeError(

@@ -12,10 +12,10 @@ import { buildLinkClocks } from '../../trace/clocks.ts';
 import { findIncarnation, getTrialLookups } from '../../trace/lookups.ts';
 import { OpinionTimeline, TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, OpinionChange, RecordedTrial } from '../../trace/trace.ts';
+import { derivePeriodicCheckPhase } from './drawn-context.ts';
 import { type FreshHeartbeats, type ReplayFactory, replaySuspicionSpans } from './fresh.ts';
 import { isScoredByReplay } from './kinds.ts';
 import type { LinkDeadlines } from './link-deadlines.ts';
-import { derivePeriodicCheckPhase } from './monitor.ts';
 
 export interface OpinionSource {
   /**

@@ -1,7 +1,7 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Clock, Ms, NodeId } from '../../base/model/cluster.ts';
-import { PeerMonitor } from '../../judge/candidates/monitor.ts';
+import { OpinionTracker } from '../../judge/candidates/opinion-tracker.ts';
 import { type JournalWriter, OPINION_FLAG, RECORD_KIND } from '../../trace/journal.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import type { Heartbeat } from './push.ts';
@@ -46,28 +46,28 @@ interface ObserverContext {
  * are the ones that an application on this node would see.
  */
 export class LiveDetectorRunner {
-  readonly #peers = new Map<number, { filter: FreshnessFilter; monitors: TimedMonitor[] }>();
+  readonly #peers = new Map<number, { filter: FreshnessFilter; trackers: TimedTracker[] }>();
 
   constructor(context: ObserverContext, peers: readonly Peer[]) {
     for (const peer of peers) {
       const { index } = peer;
-      const monitors = context.candidates.flatMap(({ candidate, definition }, i) =>
-        definition ? [new TimedMonitor(context, { candidate, definition }, i, peer)] : [],
+      const trackers = context.candidates.flatMap(({ candidate, definition }, i) =>
+        definition ? [new TimedTracker(context, { candidate, definition }, i, peer)] : [],
       );
-      this.#peers.set(index, { filter: new FreshnessFilter(), monitors });
+      this.#peers.set(index, { filter: new FreshnessFilter(), trackers });
     }
   }
 
   heard(peer: number, message: Heartbeat, at: Ms): void {
     const observation = this.#peers.get(peer);
     if (!observation) return;
-    const { filter, monitors } = observation;
+    const { filter, trackers } = observation;
     const freshness = filter.judge(message.incarnation, message.seq);
     if (freshness === 'stale') {
-      if (filter.isReordered) for (const monitor of monitors) monitor.overtaken(message, at);
+      if (filter.isReordered) for (const tracker of trackers) tracker.overtaken(message, at);
       return;
     }
-    for (const monitor of monitors) monitor.heard(message, at, freshness === 'restarted');
+    for (const tracker of trackers) tracker.heard(message, at, freshness === 'restarted');
   }
 
   /**
@@ -75,8 +75,8 @@ export class LiveDetectorRunner {
    * timer or heartbeat from that period is handled.
    */
   stalled(from: Ms, until: Ms): void {
-    for (const { monitors } of this.#peers.values()) {
-      for (const monitor of monitors) monitor.stalled(from, until);
+    for (const { trackers } of this.#peers.values()) {
+      for (const tracker of trackers) tracker.stalled(from, until);
     }
   }
 }
@@ -85,9 +85,9 @@ export class LiveDetectorRunner {
  * Runs one candidate detector for one peer. A heartbeat that postpones the deadline does not reset the timer.
  * Instead, a timer that fires too early is set again.
  */
-class TimedMonitor {
+class TimedTracker {
   readonly #context: ObserverContext;
-  readonly #monitor: PeerMonitor;
+  readonly #tracker: OpinionTracker;
   readonly #failed: (error: unknown) => void;
   #timer: { at: Ms; cancel: () => void } | undefined;
   #arrival: Ms = 0;
@@ -103,7 +103,7 @@ class TimedMonitor {
     const { clock, journal, interval, roundTrip } = context;
     this.#context = context;
     this.#failed = (error) => context.failed(candidate, id, error);
-    this.#monitor = new PeerMonitor(
+    this.#tracker = new OpinionTracker(
       () => definition.create(candidate.params, { interval, phase, roundTrip }),
       (exact, opinion) => {
         const flag =
@@ -121,19 +121,19 @@ class TimedMonitor {
   heard(message: Heartbeat, at: Ms, isRestarted: boolean): void {
     this.#arrival = at;
     this.#run(() => {
-      if (isRestarted) this.#monitor.restart();
-      this.#monitor.heartbeat(at, message.seq, message.sentAt);
+      if (isRestarted) this.#tracker.restart();
+      this.#tracker.heartbeat(at, message.seq, message.sentAt);
     });
   }
 
   overtaken({ seq, sentAt }: Heartbeat, at: Ms): void {
-    this.#run(() => this.#monitor.overtaken(at, seq, sentAt));
+    this.#run(() => this.#tracker.overtaken(at, seq, sentAt));
   }
 
   stalled(from: Ms, until: Ms): void {
     // Deadlines that passed before the stall are recorded as if their timers had fired.
     this.#isHandlingTimer = true;
-    this.#run(() => this.#monitor.stalled(from, until));
+    this.#run(() => this.#tracker.stalled(from, until));
     this.#isHandlingTimer = false;
   }
 
@@ -151,7 +151,7 @@ class TimedMonitor {
   }
 
   #armTimer(): void {
-    const { deadline, trusts } = this.#monitor;
+    const { deadline, trusts } = this.#tracker;
     if (!trusts || deadline === Number.POSITIVE_INFINITY) return;
     if (this.#timer) {
       if (this.#timer.at <= deadline) return;
@@ -164,7 +164,7 @@ class TimedMonitor {
     this.#timer = undefined;
     this.#context.awake();
     this.#isHandlingTimer = true;
-    this.#monitor.expire(this.#context.clock.now());
+    this.#tracker.expire(this.#context.clock.now());
     this.#isHandlingTimer = false;
     this.#armTimer();
   }

@@ -1,16 +1,12 @@
 import type { Detector } from '../../base/detector.ts';
-import { type Link, linkName, type Ms, type Opinion } from '../../base/model/cluster.ts';
-import { getOwnTrialIndex } from '../../base/model/parts.ts';
-import type { TrialPlan } from '../../base/model/trial-plan.ts';
-import { Rng } from '../../base/stats/random.ts';
-import { getStreamName } from '../../base/stream-name.ts';
+import type { Ms, Opinion } from '../../base/model/cluster.ts';
 
 /**
  * Runs one detector for one sender. Given heartbeats and the current time, it reports each change between
  * trust and suspicion. The sender is suspected until its first heartbeat. A suspicion starts exactly at the
  * deadline, even if `expire()` is called later, so that live runs and replays give the same opinions.
  */
-export class PeerMonitor {
+export class OpinionTracker {
   readonly #create: () => Detector;
   readonly #report: (at: Ms, opinion: Opinion) => void;
   #detector: Detector | undefined;
@@ -71,13 +67,4 @@ export class PeerMonitor {
     this.#trusts = false;
     this.#report(this.#deadline, 'suspect');
   }
-}
-
-/**
- * Some detectors check their deadline only periodically. Returns the offset of those checks on one link, as a
- * fraction of the period. The offset is random, but derived from the seed.
- */
-export function derivePeriodicCheckPhase(plan: TrialPlan, link: Link): number {
-  const { seed, scenario } = plan;
-  return new Rng(seed, getStreamName(scenario), 'checks', getOwnTrialIndex(plan), linkName(link)).float();
 }

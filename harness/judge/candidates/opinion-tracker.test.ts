@@ -2,23 +2,23 @@ import { expect, test } from 'vitest';
 import type { Detector } from '../../base/detector.ts';
 import type { Opinion } from '../../base/model/cluster.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
-import { PeerMonitor } from './monitor.ts';
+import { OpinionTracker } from './opinion-tracker.ts';
 
 /** A detector with a fixed timeout of 10 ms. */
 const ten = (): Detector => ({ heartbeat: (at) => at + 10 });
 
 function createMonitor(create: () => Detector = ten) {
   const flips: [number, Opinion][] = [];
-  return { flips, monitor: new PeerMonitor(create, (at, opinion) => flips.push([at, opinion])) };
+  return { flips, tracker: new OpinionTracker(create, (at, opinion) => flips.push([at, opinion])) };
 }
 
 test('suspects until the first heartbeat, trusts until the deadline', () => {
-  const { flips, monitor } = createMonitor();
-  monitor.expire(5);
-  monitor.heartbeat(7, 0, 7);
-  monitor.expire(16.9);
+  const { flips, tracker } = createMonitor();
+  tracker.expire(5);
+  tracker.heartbeat(7, 0, 7);
+  tracker.expire(16.9);
   expect(flips).toEqual([[7, 'trust']]);
-  monitor.expire(17);
+  tracker.expire(17);
   expect(flips).toEqual([
     [7, 'trust'],
     [17, 'suspect'],
@@ -26,9 +26,9 @@ test('suspects until the first heartbeat, trusts until the deadline', () => {
 });
 
 test('starts a suspicion at the deadline, even if a late heartbeat reveals it', () => {
-  const { flips, monitor } = createMonitor();
-  monitor.heartbeat(0, 0, 0);
-  monitor.heartbeat(25, 1, 25);
+  const { flips, tracker } = createMonitor();
+  tracker.heartbeat(0, 0, 0);
+  tracker.heartbeat(25, 1, 25);
   expect(flips).toEqual([
     [0, 'trust'],
     [10, 'suspect'],
@@ -37,35 +37,35 @@ test('starts a suspicion at the deadline, even if a late heartbeat reveals it', 
 });
 
 test('keeps suspecting after a stale heartbeat', () => {
-  const { flips, monitor } = createMonitor(() => ({ heartbeat: (at) => (at < 20 ? at + 10 : at - 1) }));
-  monitor.heartbeat(0, 0, 0);
-  monitor.heartbeat(25, 1, 25);
+  const { flips, tracker } = createMonitor(() => ({ heartbeat: (at) => (at < 20 ? at + 10 : at - 1) }));
+  tracker.heartbeat(0, 0, 0);
+  tracker.heartbeat(25, 1, 25);
   expect(flips.at(-1)).toEqual([10, 'suspect']);
 });
 
 test('suspects a trusted peer when a stale heartbeat arrives', () => {
-  const { flips, monitor } = createMonitor(() => ({ heartbeat: (at) => (at < 5 ? at + 10 : at - 1) }));
-  monitor.heartbeat(0, 0, 0);
-  monitor.heartbeat(8, 1, 8);
+  const { flips, tracker } = createMonitor(() => ({ heartbeat: (at) => (at < 5 ? at + 10 : at - 1) }));
+  tracker.heartbeat(0, 0, 0);
+  tracker.heartbeat(8, 1, 8);
   expect(flips.at(-1)).toEqual([8, 'suspect']);
 });
 
 test('creates a new detector after a restart and keeps its opinion', () => {
   let created = 0;
-  const { flips, monitor } = createMonitor(() => {
+  const { flips, tracker } = createMonitor(() => {
     created++;
     return ten();
   });
-  monitor.heartbeat(0, 0, 0);
-  monitor.restart();
-  monitor.heartbeat(5, 0, 5);
+  tracker.heartbeat(0, 0, 0);
+  tracker.restart();
+  tracker.heartbeat(5, 0, 5);
   expect(created).toBe(2);
   expect(flips).toEqual([[0, 'trust']]);
 });
 
 test('throws if a deadline is not a number', () => {
-  const { monitor } = createMonitor(() => ({ heartbeat: () => Number.NaN }));
-  expect(() => monitor.heartbeat(0, 12, 0)).toThrow('the deadline after heartbeat 12 is not a number');
+  const { tracker } = createMonitor(() => ({ heartbeat: () => Number.NaN }));
+  expect(() => tracker.heartbeat(0, 12, 0)).toThrow('the deadline after heartbeat 12 is not a number');
 });
 
 test('accepts only heartbeats with a newer sequence number or incarnation', () => {
