@@ -47,8 +47,16 @@ export default defineWrapper<Ms>({
 });
 
 function dropLateHeartbeats(upcoming: UpcomingHeartbeats, maxDelay: Ms): UpcomingHeartbeats {
-  const { at, seq, sentAt } = upcoming;
+  const { at, seq, sentAt, stalls, onLateTrust } = upcoming;
   const rows = listRows(upcoming).filter((row) => at[row]! - sentAt[row]! <= maxDelay);
   const pick = (column: ArrayLike<number>): number[] => rows.map((row) => column[row]!);
-  return { at: pick(at), seq: pick(seq), sentAt: pick(sentAt), from: 0, to: rows.length };
+  return {
+    at: pick(at),
+    seq: pick(seq),
+    sentAt: pick(sentAt),
+    from: 0,
+    to: rows.length,
+    stalls,
+    onLateTrust,
+  };
 }

@@ -2,6 +2,7 @@
  * Wrappers for systems that a steady delay hurts. They act only on round trips, which one clock measures. A ping
  * never waits for its reply, so they move each deadline by the margin that the real system would lose.
  */
+
 import * as z from 'zod';
 import {
   type Detector,
@@ -10,6 +11,7 @@ import {
   withAdjustedDeadline,
 } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model/cluster.ts';
+import { forwardAnnouncements, withoutHorizons } from '../../harness/base/upcoming-heartbeats.ts';
 import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 import { parseDuration } from '../../harness/base/util/units.ts';
 
@@ -29,7 +31,7 @@ function withSteadyRoundTrip(
   let measuredAt = Number.NEGATIVE_INFINITY;
   let latest: Ms = 0;
   let steady: Ms = 0;
-  return withAdjustedDeadline(inner, (deadline, at, previous, sentAt) => {
+  const adjusted = withAdjustedDeadline(inner, (deadline, at, previous, sentAt) => {
     if (sentAt >= measuredAt) {
       steady = Math.max(0, Math.min(latest, at - sentAt));
       latest = at - sentAt;
@@ -37,6 +39,8 @@ function withSteadyRoundTrip(
     }
     return move(deadline, steady, at, previous);
   });
+  // A deadline beyond the horizon may be moved before it.
+  return { ...adjusted, ...forwardAnnouncements(inner, withoutHorizons) };
 }
 
 /** Returns the time by which a steady round trip lengthens the gap between two heartbeats that count. */

@@ -16,6 +16,10 @@ export interface UpcomingHeartbeats {
    * for them (default: every deadline is read).
    */
   readonly horizonOf?: ((row: number) => Ms) | undefined;
+  /** The pauses of the observer, in order, during which a monitor's timers cannot fire (default: none). */
+  readonly stalls?: readonly { readonly from: Ms; readonly until: Ms }[] | undefined;
+  /** Called within `heartbeat` if the peer stays suspected after it, until a timer restores trust at `time`. */
+  readonly onLateTrust?: ((time: Ms) => void) | undefined;
 }
 
 /** The horizon of a deadline that nobody reads. */

@@ -8,6 +8,7 @@ async function check(statement, flags = []) {
   writeTestFiles(cwd, {
     'mine.mjs': `import { defineDetector } from 'flatline';
 const shared = [];
+const peers = new Map();
 export default defineDetector({
   create(_, { interval }) {
     const kept = [];
@@ -27,6 +28,14 @@ test.each([
   ['one number for each false positive', 'if (at > deadline) kept.push(at)'],
 ])('fails a detector that keeps %s', async (_, statement) => {
   expect(await check(statement)).toEqual([1, [expect.stringContaining('did not level off')]]);
+});
+
+test('fails a registry that keeps every peer, and passes one that prunes', async () => {
+  const register = 'peers.set(kept, at)';
+  const prune =
+    'for (const [peer, seen] of peers) if (at - seen > 30 * 86_400_000) peers.delete(peer); else break';
+  expect(await check(register)).toEqual([1, [expect.stringContaining('peers came and went')]]);
+  expect(await check(`if (count++ === 0) { ${register}; ${prune} }`)).toEqual([0, []]);
 });
 
 test.each([

@@ -15,7 +15,7 @@ function createProject() {
   const guide = readFileSync(join(packageRoot(), 'docs/detectors.md'), 'utf8');
   const cwd = createTestFolder();
   writeTestFiles(cwd, {
-    'wrapped.ts': /## Wrap an existing class.*?```ts\n(.*?)```/s.exec(guide)[1],
+    'wrapped.ts': /## A class with isAvailable.*?```ts\n(.*?)```/s.exec(guide)[1],
     'failure-detector.ts': `export class FailureDetector {
       last = Date.now();
       heartbeat() { this.last = Date.now(); }

@@ -19,7 +19,7 @@ const GROUPS: Readonly<Record<string, string>> = {
     'RunResult ScenarioFigures CandidateFigures TuneResult CurveResult CompareResult FlatlineError',
   'Scenario types': 'ScenarioInput ConfigInput DetectorInput FaultInput',
   'Detector types':
-    'DetectorDefinition Detector DetectorContext LevelDetector Family FamilyState Behaviour DefinedDetector DetectorSettings contractOf ContractOptions BrokenClause',
+    'DetectorDefinition Detector DetectorContext Monitor MonitorContext LevelDetector Family FamilyState Behaviour DefinedDetector DetectorSettings contractOf ContractOptions BrokenClause',
   'Fault types': 'faults DefinedFault FaultContext FaultSettings TimedEffect',
   'Protocol types': 'Pattern PatternNode Handlers',
   'System types': 'systems System setting logLines SystemClient Endpoint Member Ask Say',

@@ -9,8 +9,11 @@ import { listDurationParams } from '../../base/util/params.ts';
 import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { HOUR, parseDuration } from '../../base/util/units.ts';
+import { formatCallLocation } from '../../base/util/user-frame.ts';
+import type { ClockedDefinition } from './clock/supply.ts';
+import { DetectorRefusal } from './monitors/refusal.ts';
 import { OpinionTracker } from './opinion-tracker.ts';
-import { findWrittenTime } from './timeout.ts';
+import { findWrittenTime, measureCalmTimeout } from './timeout.ts';
 
 export interface FoundDetector {
   readonly definition: DetectorDefinition;
@@ -47,6 +50,7 @@ export function createCandidate(
     smokeTest(definition, params, interval);
   } catch (error) {
     if (error instanceof FlatlineError && error.code === 'interrupted') throw error;
+    if (error instanceof DetectorRefusal) throw error.about(label, file);
     report({
       path: [],
       message: `${label} failed on a regular heartbeat: ${messageWithSourceLocation(error)}`,
@@ -54,7 +58,14 @@ export function createCandidate(
     return undefined;
   }
   const writtenTime = findWrittenTime(definition, params, (name) => name in written, interval);
-  return { label, detector: definition.name, ...(file && { file }), params, ...writtenTime };
+  return {
+    label,
+    detector: definition.name,
+    ...(file && { file }),
+    params,
+    ...writtenTime,
+    ...(definition.monitor && { isMonitor: true }),
+  };
 }
 
 /**
@@ -66,6 +77,7 @@ export function smokeTestDetector(
   params: Record<string, unknown>,
   interval: Ms,
 ): void {
+  rejectIdleTimers(definition, params, interval);
   const create = (): Detector => {
     const detector = definition.create(params, { interval });
     if (typeof detector?.heartbeat === 'function') return detector;
@@ -86,4 +98,18 @@ export function smokeTestDetector(
     throw new RangeError(
       `heartbeat() returned ${latest}, which looks like a timeout; return an absolute deadline, such as at + ${latest}`,
     );
+}
+
+/** Only a monitor's timers fire, so any other detector that relies on one never suspects. */
+function rejectIdleTimers(
+  definition: ClockedDefinition,
+  params: Record<string, unknown>,
+  interval: Ms,
+): void {
+  const timer = definition.findClockUse?.(params, { interval }).timer;
+  if (!timer || Number.isFinite(measureCalmTimeout(definition, params, interval))) return;
+  throw new DetectorRefusal(
+    `the detector calls ${timer.name}()${formatCallLocation(timer.stack)}, and gives no deadline, because only the timers of a monitor fire`,
+    'replace `create` or `level` with monitor(params, { suspect, trust }) { const mine = new Mine().on("down", suspect).on("up", trust); return { heartbeat: () => mine.heartbeat() }; } (docs/detectors.md)',
+  );
 }

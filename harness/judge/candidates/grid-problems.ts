@@ -11,7 +11,7 @@ export function rejectInvalidGrid(definition: DetectorDefinition, candidate: Can
   if (problem === undefined) return;
   throw new FlatlineError('invalid-value', `the \`grid\` of ${candidate.detector} ${problem}`, {
     where: isObjectDetector(candidate.file) ? undefined : candidate.file,
-    fix: 'write it like grid: ({ interval }) => ({ misses: [2, 4, 8], margin: [0, interval] }), with durations in milliseconds',
+    fix: 'write it like grid: ({ interval }) => ({ misses: [2, 4, 8], margin: ["200ms", interval] })',
   });
 }
 

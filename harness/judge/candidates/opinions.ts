@@ -12,7 +12,7 @@ import { buildLinkClocks } from '../../trace/clocks.ts';
 import { findIncarnation, getTrialLookups } from '../../trace/lookups.ts';
 import { OpinionTimeline, TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, OpinionChange, RecordedTrial } from '../../trace/trace.ts';
-import { derivePeriodicCheckPhase } from './drawn-context.ts';
+import { derivePeriodicCheckPhase, drawTimeOfDay } from './drawn-context.ts';
 import { type FreshHeartbeats, type ReplayFactory, replaySuspicionSpans } from './fresh.ts';
 import { isScoredByReplay } from './kinds.ts';
 import type { LinkDeadlines } from './link-deadlines.ts';
@@ -145,10 +145,12 @@ export function createLinkDetectorFactory(
   const context = {
     interval: plan.scenario.heartbeat.interval,
     roundTrip: plan.scenario.heartbeat.roundTrip,
-    // The offset of periodic checks (`phase`) is computed on demand, because few detectors use it and seeding
-    // a random generator is slow.
+    // These are drawn on demand, because few detectors use them and seeding a random generator is slow.
     get phase() {
       return derivePeriodicCheckPhase(plan, link);
+    },
+    get timeOfDay() {
+      return drawTimeOfDay(plan);
     },
   };
   const { clocks } = getTrialLookups(trial);

@@ -9,7 +9,7 @@ import type { Ms } from '../../base/model/cluster.ts';
 /** The most results of a probe that are cached for one detector. A search probes thousands of settings. */
 const MAX_CACHED_RESULTS = 64;
 
-type DetectorProbe<Result> = (
+export type DetectorProbe<Result> = (
   definition: DetectorDefinition,
   params: Candidate['params'],
   interval: Ms,

@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
-import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/allowance.ts';
+import { type Allowance, computeAllowanceEnd } from '../scoring/allowance.ts';
 import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../scoring/margins/heartbeats.ts';
 
 /**
@@ -46,16 +46,20 @@ interface OpenSuspicion {
  */
 export class PersistentSuspicionFinder {
   readonly #life: ReplayableSenderLife;
-  readonly #interval: Ms;
+  readonly #allowance: Required<Allowance>['afterFirstHeartbeat'];
   readonly #recordedFrom: Ms;
   readonly #rows: HeartbeatSlidingWindow;
   readonly #found: ReplayedPersistentSuspicion[] = [];
   #open: OpenSuspicion | undefined;
 
   /** @param leadIn the number of heartbeats before the first recorded one */
-  constructor(life: ReplayableSenderLife, interval: Ms, leadIn: number) {
+  constructor(
+    life: ReplayableSenderLife,
+    allowance: Required<Allowance>['afterFirstHeartbeat'],
+    leadIn: number,
+  ) {
     this.#life = life;
-    this.#interval = interval;
+    this.#allowance = allowance;
     this.#rows = new HeartbeatSlidingWindow(life);
     this.#recordedFrom = this.#rows.arrival(leadIn);
   }
@@ -98,7 +102,7 @@ export class PersistentSuspicionFinder {
   }
 
   #outlastsAllowance({ from, until }: OpenSuspicion): boolean {
-    const afterFirstHeartbeat = defaultDetectorAllowance(this.#interval);
+    const afterFirstHeartbeat = this.#allowance;
     if (until - from <= afterFirstHeartbeat.time) return false;
     const first = this.#rows.indexAtOrAfter(from);
     const last = Math.min(this.#rows.indexAtOrAfter(until), first + MAX_BACKLOG_HEARTBEATS);

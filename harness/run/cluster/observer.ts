@@ -1,6 +1,7 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Clock, Ms, NodeId } from '../../base/model/cluster.ts';
+import type { TimedContext } from '../../judge/candidates/clock/stand-ins.ts';
 import { OpinionTracker } from '../../judge/candidates/opinion-tracker.ts';
 import { type JournalWriter, OPINION_FLAG, RECORD_KIND } from '../../trace/journal.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
@@ -31,6 +32,8 @@ interface ObserverContext {
   readonly journal: Pick<JournalWriter, 'write'>;
   readonly interval: Ms;
   readonly roundTrip?: true | undefined;
+  /** See `TimedContext.timeOfDay`. */
+  readonly timeOfDay?: Ms;
   /**
    * Called before an expired deadline is handled, so that the node can first check whether it was stalled
    * itself.
@@ -100,11 +103,12 @@ class TimedTracker {
     index: number,
     { index: peer, id, phase }: Peer,
   ) {
-    const { clock, journal, interval, roundTrip } = context;
+    const { clock, journal, interval, roundTrip, timeOfDay = 0 } = context;
+    const link: TimedContext = { interval, phase, roundTrip, timeOfDay };
     this.#context = context;
     this.#failed = (error) => context.failed(candidate, id, error);
     this.#tracker = new OpinionTracker(
-      () => definition.create(candidate.params, { interval, phase, roundTrip }),
+      () => definition.create(candidate.params, link),
       (exact, opinion) => {
         const flag =
           opinion === 'trust'

@@ -12,6 +12,7 @@ import { ParamRanges } from '../../judge/scoring/margins/ranges.ts';
 import {
   countHeartbeatsForFitToSettle,
   countHeartbeatsUntilSettled,
+  countStartUpHeartbeats,
   countWarmupHeartbeats,
   hasSettledForFit,
   MAX_SETTLING_HEARTBEATS,
@@ -78,7 +79,12 @@ async function countHeartbeatsToSettle(
   atLeast: number,
 ): Promise<number> {
   const { params, interval = ofScenario } = candidate;
-  return countHeartbeatsUntilSettled(await loadDetector(candidate), params, interval, atLeast);
+  const definition = await loadDetector(candidate);
+  const settled = countHeartbeatsUntilSettled(definition, params, interval, atLeast);
+  // No built-in detector has a start-up phase.
+  return candidate.file === undefined
+    ? settled
+    : Math.max(settled, countStartUpHeartbeats(definition, params, interval));
 }
 
 /** A search also tries larger margins than those of the grid, which show more of an initial guess. */

@@ -1,7 +1,7 @@
 /** Benchmarks one detector: time per heartbeat, time per `suspicion()` call, and memory. */
 import { freemem } from 'node:os';
 import { Bench, type Task } from 'tinybench';
-import type { Detector } from '../../../base/detector.ts';
+import { type Detector, getMeasuringContext } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
@@ -71,8 +71,9 @@ export async function benchmarkDetector({
 }
 
 async function loadDetectorFactory(candidate: Candidate): Promise<() => Detector> {
-  const { create } = await loadDetector(candidate);
-  return () => create(candidate.params, { interval: BENCHMARK_HEARTBEAT_INTERVAL_MS });
+  const definition = await loadDetector(candidate);
+  const context = getMeasuringContext(definition, BENCHMARK_HEARTBEAT_INTERVAL_MS);
+  return () => definition.create(candidate.params, context);
 }
 
 /** The baseline detector, which only stores the last arrival time. */

@@ -4,7 +4,12 @@
  */
 import { Bench } from 'tinybench';
 import type * as detectorModule from '../../../base/detector.ts';
-import { type Detector, type DetectorDefinition, FamilyDetector } from '../../../base/detector.ts';
+import {
+  type Detector,
+  type DetectorDefinition,
+  FamilyDetector,
+  getMeasuringContext,
+} from '../../../base/detector.ts';
 import type { DetectorOverhead } from '../../../base/measured.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax, findMin, median } from '../../../base/stats/arrays.ts';
@@ -103,7 +108,10 @@ async function measureTimePerHeartbeat(
     SYNTHETIC_HEARTBEAT_COUNT,
     interval,
   );
-  const detector = await withOwnCallSites(definition.create(candidate.params, { interval }), name);
+  const detector = await withOwnCallSites(
+    definition.create(candidate.params, getMeasuringContext(definition, interval)),
+    name,
+  );
 
   const toFill = countHeartbeatsToFillWindow(definition, candidate);
   const fillStart = getProcessCpuTime();

@@ -1,10 +1,17 @@
-/** Measures whether the memory of one detector keeps growing. Its own thread gives it a quiet heap. */
-import type { Detector, DetectorDefinition, LevelSearchContext } from '../../../base/detector.ts';
+/**
+ * Measures whether the memory of a detector keeps growing, with the heartbeats of one peer or with peers that
+ * come and go. Its own thread gives it a quiet heap.
+ */
+
+import type { DeadlineSearchContext, Detector, DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
+import { DAY } from '../../../base/util/units.ts';
 import { type DetectorMeasurementRequest, readSettledMemory } from '../bench/memory.ts';
 import { loadDetector } from '../load.ts';
+import { runUntilForgotten } from '../monitors/detector.ts';
+import { buildMonitorSource } from '../monitors/supply.ts';
 
 /** A detector whose memory is level between these numbers of heartbeats needs no longer test. */
 const SCREENING_HEARTBEATS = { from: 50_000, to: 500_000 };
@@ -36,9 +43,27 @@ const MAX_LOST_HEARTBEATS = 10;
  */
 const HEARTBEATS_PER_LEVEL = 10;
 
+/** The most past peers that a detector may remember without a limit on their age. A judgement call. */
+const MAX_REMEMBERED_PEERS = 10_000;
+const SCREENING_PEERS = { from: 1000, to: 5000 };
+/** Peers follow each other at this distance, so that a registry has time to prune however patient it is. */
+const PEER_SPACING_MS: Ms = 3 * DAY;
+const HEARTBEATS_PER_PEER = 3;
+const MAX_FIRST_LOAD_INTERVALS = 4 * MAX_UNDECLARED_WINDOW_HEARTBEATS;
+
 export interface MemoryGrowth {
   readonly bytes: number;
-  readonly heartbeats: number;
+  readonly count: number;
+  readonly of: 'heartbeats' | 'peers';
+}
+
+interface Load {
+  readonly of: MemoryGrowth['of'];
+  /** Continues the load up to a total number of heartbeats or peers. */
+  readonly feedUntil: (total: number) => void;
+  readonly screening: { readonly from: number; readonly to: number };
+  /** The number up to which memory may grow. */
+  readonly window: number;
 }
 
 /** Returns the last reading of a detector that keeps growing, or undefined if its memory levels off. */
@@ -47,40 +72,74 @@ export default async function findUnboundedGrowth({
   interval,
 }: DetectorMeasurementRequest): Promise<MemoryGrowth | undefined> {
   const definition = await loadDetector(candidate);
-  const screeningEnd = isPolled(definition, candidate.params, interval)
-    ? LEVEL_SCREENING_END
-    : SCREENING_HEARTBEATS.to;
-  const context: LevelSearchContext = { interval, skipsLevelSearch: true };
-  const feedUntil = createFeeder(definition.create(candidate.params, context), interval);
-  feedUntil(SCREENING_HEARTBEATS.from);
-  const bytesAtStart = await readSettledMemory();
-  const readAt = async (heartbeats: number): Promise<MemoryGrowth> => {
-    feedUntil(heartbeats);
-    return { bytes: (await readSettledMemory()) - bytesAtStart, heartbeats };
-  };
-  if ((await readAt(screeningEnd)).bytes <= MAX_NOISE_BYTES) return undefined;
+  const { params } = candidate;
+  const declared = definition.memory?.(params) ?? 0;
+  const context: DeadlineSearchContext = { interval, skipsDeadlineSearch: true };
+  const ofOnePeer = await measureGrowth({
+    of: 'heartbeats',
+    feedUntil: createFeeder(definition.create(params, context), interval),
+    screening: definition.isPolled
+      ? { ...SCREENING_HEARTBEATS, to: LEVEL_SCREENING_END }
+      : SCREENING_HEARTBEATS,
+    window: Math.max(MAX_UNDECLARED_WINDOW_HEARTBEATS, Number.isFinite(declared) ? declared : 0),
+  });
+  if (ofOnePeer) return ofOnePeer;
+  return measureGrowth({
+    of: 'peers',
+    feedUntil: createPeerReplacer(definition, params, context),
+    screening: SCREENING_PEERS,
+    window: MAX_REMEMBERED_PEERS,
+  });
+}
 
-  const declared = definition.memory?.(candidate.params) ?? 0;
-  const window = Math.max(MAX_UNDECLARED_WINDOW_HEARTBEATS, Number.isFinite(declared) ? declared : 0);
+async function measureGrowth({ of, feedUntil, screening, window }: Load): Promise<MemoryGrowth | undefined> {
+  feedUntil(screening.from);
+  const bytesAtStart = await readSettledMemory();
+  const readAt = async (count: number): Promise<MemoryGrowth> => {
+    feedUntil(count);
+    return { bytes: (await readSettledMemory()) - bytesAtStart, count, of };
+  };
+  if ((await readAt(screening.to)).bytes <= MAX_NOISE_BYTES) return undefined;
+
   let earlyPeakBytes = 0;
-  for (const heartbeats of drawReadingPoints(EARLY_SPAN, window)) {
-    const reading = await readAt(heartbeats);
+  for (const count of drawReadingPoints(EARLY_SPAN, window)) {
+    const reading = await readAt(count);
     if (reading.bytes > MAX_GROWTH_BYTES) return reading;
     earlyPeakBytes = Math.max(earlyPeakBytes, reading.bytes);
   }
   let last: MemoryGrowth | undefined;
-  for (const heartbeats of drawReadingPoints(LATE_SPAN, window)) {
-    last = await readAt(heartbeats);
+  for (const count of drawReadingPoints(LATE_SPAN, window)) {
+    last = await readAt(count);
     if (last.bytes <= earlyPeakBytes + MAX_NOISE_BYTES) return undefined;
   }
   return last;
 }
 
-function isPolled(definition: DetectorDefinition, params: Candidate['params'], interval: Ms): boolean {
-  let levelCalls = 0;
-  const context: LevelSearchContext = { interval, onLevelCall: () => levelCalls++ };
-  definition.create(params, context).heartbeat(interval, 0, interval);
-  return levelCalls > 0;
+/** Returns a function that lets peers appear, each with an instance of its own, and fall silent for good. */
+function createPeerReplacer(
+  definition: DetectorDefinition,
+  params: Candidate['params'],
+  context: DeadlineSearchContext,
+): Load['feedUntil'] {
+  // The heartbeats of the first load must lie in the past.
+  const start = MAX_FIRST_LOAD_INTERVALS * context.interval;
+  let peers = 0;
+  return (total) => {
+    for (; peers < total; peers++) {
+      const first = start + peers * PEER_SPACING_MS;
+      const arrivals = Array.from(
+        { length: HEARTBEATS_PER_PEER },
+        (_, seq) => first + seq * context.interval,
+      );
+      if (definition.monitor) {
+        runUntilForgotten(buildMonitorSource(definition, params, context), arrivals);
+        continue;
+      }
+      const detector = definition.create(params, context);
+      for (const [seq, at] of arrivals.entries()) detector.heartbeat(at, seq, at);
+      detector.suspicion?.(first + DAY);
+    }
+  };
 }
 
 /** The points are irregular, so that they cannot keep step with a detector that trims in batches. */

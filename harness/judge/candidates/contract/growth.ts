@@ -31,11 +31,22 @@ export async function findMemoryViolation(
   }
   if (!growth) return undefined;
   const megabytes = Number((growth.bytes / 1e6).toPrecision(2));
+  const count = growth.count.toLocaleString('en-US');
+  const { what, fix } =
+    growth.of === 'heartbeats'
+      ? {
+          what: `the memory for one peer grew by ${megabytes} MB in ${count} heartbeats`,
+          fix: 'Drop old samples, as RunningWindow does. Return the size of a window of over a million heartbeats from `memory`.',
+        }
+      : {
+          what: `the memory that all peers share grew by ${megabytes} MB while ${count} peers came and went`,
+          fix: 'Remove a peer from shared maps and lists once it has been silent for long.',
+        };
   return {
     sentence: BOUNDED_MEMORY_RULE,
     broken: {
-      what: `the memory for one peer grew by ${megabytes} MB in ${growth.heartbeats.toLocaleString('en-US')} heartbeats, and did not level off`,
-      fix: 'Drop old samples, as RunningWindow does. Return the size of a window of over a million heartbeats from `memory`. To accept the growth, pass --allow-unbounded-memory.',
+      what: `${what}, and did not level off`,
+      fix: `${fix} To accept the growth, pass --allow-unbounded-memory.`,
     },
   };
 }

@@ -22,14 +22,14 @@ describe('one cause is one broken rule', () => {
     last = at;
     return at + 3000 + gap;
   };
-  const timed = () => {
+  const timed = (at) => {
     setTimeout(() => undefined, 3000);
-    return Infinity;
+    return at + 3000;
   };
 
   test.each([
     ['no deadline at all', () => Infinity, 'returns a finite deadline after every heartbeat', 20],
-    ['a timer instead of a deadline', timed, 'uses no timers or real time', 21],
+    ['a timer beside the deadline', timed, 'uses no timers or real time', 0],
     ['random numbers', (at) => at + 3000 + Math.random(), 'does not use random numbers', 22],
     ['a shared gap', sharingGap, 'shares no state between instances', 2],
     ['a hidden clock', (at) => at + 3000 + calls++, 'returns the same deadlines for the same heartbeats', 21],

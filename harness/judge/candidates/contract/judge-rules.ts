@@ -1,9 +1,11 @@
 /** Judges all rules of the contract for `flatline detectors check`, and reports each cause of failures once. */
+
 import type { Ms } from '../../../base/model/cluster.ts';
 import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { smokeTestDetector } from '../create.ts';
 import { isExternalProgram } from '../kinds.ts';
+import { DetectorRefusal } from '../monitors/refusal.ts';
 import { ProgramExitError } from '../program-errors.ts';
 import { adviceClauses } from './advice.ts';
 import { RootCauseVerdictCollector } from './causes.ts';
@@ -136,6 +138,8 @@ export function findSmokeTestFailure(
     smokeTestDetector(definition, candidate.params, interval);
     return undefined;
   } catch (error) {
+    const cause = error instanceof DetectorFailure ? error.cause : error;
+    if (cause instanceof DetectorRefusal) throw cause.about(candidate.label, candidate.file);
     if (error instanceof DetectorFailure) return error;
     throw new FlatlineError('invalid-value', `${candidate.label}: ${getErrorMessage(error)}`, {
       where: candidate.file,

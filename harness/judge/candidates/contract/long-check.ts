@@ -1,5 +1,5 @@
 /** Feeds one instance of a detector the heartbeats of a long check, and counts the calls that this takes. */
-import type { Detector, LevelSearchContext } from '../../../base/detector.ts';
+import type { DeadlineSearchContext, Detector } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { DetectorCallLimit, DetectorUnderTest } from './clause.ts';
 import { DetectorSlowdownGuard } from './pace.ts';
@@ -13,7 +13,7 @@ export class CallLimitedDetectorRun {
   #levelCalls = 0;
 
   constructor(subject: DetectorUnderTest, params = subject.params) {
-    const context: LevelSearchContext = { ...subject.context, onLevelCall: () => this.#levelCalls++ };
+    const context: DeadlineSearchContext = { ...subject.context, onSearchStep: () => this.#levelCalls++ };
     this.#detector = subject.definition.create(params, context);
     this.#limit = subject.callLimit;
   }

@@ -36,10 +36,12 @@ export interface ScoredSuspicion extends ReturnType<typeof attributeSuspicion> {
   until: Ms;
 }
 
+/** @param getProbation returns the setting's `measureProbation`. It is called only after a long suspicion. */
 export function scoreCloseCalls(
   calls: readonly CloseCallHeartbeat[],
   rule: TimeoutRule,
   { scenarios, interval }: TuningRecording,
+  getProbation: () => number = () => 0,
 ): SettingScore {
   const falsePositives = scenarios.map(({ observedTime }) => new Array<number>(observedTime.length).fill(0));
   const byLinkGroup = scenarios.map(({ linkGroupTimes }) => linkGroupTimes?.map(() => 0));
@@ -71,7 +73,9 @@ export function scoreCloseCalls(
       if (latest?.until === at) latest.until = next;
       if (ignoredCount++ === 0) firstIgnoredAt = at;
       const { heartbeats, time } = scenarios[range.scenario]!.allowance;
-      const isOverdue = ignoredCount > heartbeats && at >= firstIgnoredAt + time;
+      const outlasts = (probation: number): boolean =>
+        ignoredCount > heartbeats + probation && at >= firstIgnoredAt + time + probation * interval;
+      const isOverdue = !hasPersistentSuspicion && outlasts(0) && outlasts(getProbation());
       if (isOverdue && findObservedBlock(range, at) !== undefined) hasPersistentSuspicion = true;
     } else {
       ignoredCount = 0;

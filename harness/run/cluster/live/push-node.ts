@@ -75,7 +75,16 @@ export class LivePushNode {
     );
     const awake = (): void => this.#lag.checkStall(clock.now());
     this.#observer = new LiveDetectorRunner(
-      { clock, journal: this.#journal, interval, roundTrip, awake, candidates, failed },
+      {
+        clock,
+        journal: this.#journal,
+        interval,
+        roundTrip,
+        timeOfDay: config.timeOfDay,
+        awake,
+        candidates,
+        failed,
+      },
       peers,
     );
   }
