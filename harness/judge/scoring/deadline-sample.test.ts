@@ -80,13 +80,14 @@ test.each([
   expect(rows[0].figures.toleratedPause.time).toBe(expected);
 });
 
-test('passes no threshold before the detector has settled', async () => {
-  const { rows, checks } = await score(SHARP_AKKA, {
-    warmup: '30s',
-    thresholds: { tolerated_pause: ['> 1.5s', { limit: '> 5s', level: 'warn' }] },
-  });
+test('passes no threshold before the detector has settled, and fails one that the old detector breaks', async () => {
+  const judge = (limits) => score(SHARP_AKKA, { warmup: '30s', thresholds: { tolerated_pause: limits } });
+  const { rows, checks } = await judge(['> 0.1s', { limit: '> 5s', level: 'warn' }]);
   expect(rows[0].figures.toleratedPause.time).toBeGreaterThan(1500);
   expect(checks).toMatchObject([{ verdict: 'inconclusive' }, { verdict: 'fail' }]);
+  expect((await judge('> 1.5s')).checks).toMatchObject([
+    { verdict: 'fail', likely: expect.stringContaining('age') },
+  ]);
 });
 
 test.each(['fixed:timeout=5s', 'phi:window=100', SHARP_AKKA])(

@@ -1,7 +1,9 @@
 /** The verdicts of the suite `ci`. */
+
 import { describe, expect, test } from 'vitest';
 import { defineDetector } from '../../base/detector.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
+import * as monitors from '../../dev/testing/subjects/monitors.js';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { findSuite } from './find.ts';
 
@@ -65,4 +67,35 @@ test('each detector has its own deadline, and a misfit is explained', async () =
     { condition: 'n1 suspected by all within 50s of crash', verdict: 'pass' },
     { why: expect.stringContaining('1 h does not fit a heartbeat every 1 s'), verdict: 'fail' },
   ]);
+});
+
+const MONITORS = { ...monitors };
+const defineMonitor = (name, style, params = {}) =>
+  defineDetector({ name, monitor: (_, context) => MONITORS[style](params, context) });
+
+test('correct monitors pass, also with a long probation', async () => {
+  const styles = ['restartedTimer', 'sweep', 'missCounter', 'lazyTimer', 'timedProbation'];
+  const correct = [
+    ...styles.map((style) => defineMonitor(style, style)),
+    defineMonitor('rise', 'recoveryThreshold', { rise: 30 }),
+  ];
+  expect(await listViolations(correct, 1000)).toEqual(correct.map(() => []));
+});
+
+test.each([
+  ['restartedTimer', 'no-clear', 'ci-calm'],
+  ['restartedTimer', 'no-trust', 'ci-partition'],
+  ['restartedTimer', 'fires-once', 'ci-partition'],
+  ['missCounter', 'no-reset', 'ci-partition'],
+])('%s with the bug %s fails %s', async (style, bug, scenario) => {
+  const [failed] = await listViolations([defineMonitor(bug, style, { bug })], 1000);
+  expect(failed).toContain(scenario);
+});
+
+test('a timeout that grows with uptime fails', async () => {
+  const growing = defineDetector({
+    name: 'growing',
+    create: () => ({ heartbeat: (at, seq) => at + 3000 + seq }),
+  });
+  expect(await listViolations([growing], 1000)).toEqual([['ci-crash', 'ci-partition']]);
 });

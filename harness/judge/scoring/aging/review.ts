@@ -1,0 +1,244 @@
+/**
+ * Judges a simulation's checks again for an old detector. Each trial starts new detectors, so no number of trials
+ * shows a start-up grace that ends, or a timeout that grows for good.
+ *
+ * A few links show whether age changes the timeout at all. Only then do old detectors replay the trials.
+ */
+import { collectDeadlines, type Detector, type DetectorDefinition } from '../../../base/detector.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { ScenarioChecks } from '../../../base/model/checks.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
+import { lowerBound } from '../../../base/stats/arrays.ts';
+import { GOLDEN_RATIO_CONJUGATE } from '../../../base/stats/random.ts';
+import { UNREAD } from '../../../base/upcoming-heartbeats.ts';
+import { formatDurationSpaced } from '../../../base/util/format-time.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import { dropStaleHeartbeats, splitByIncarnation } from '../../candidates/fresh.ts';
+import { isExternalProgram } from '../../candidates/kinds.ts';
+import { createLinkDetectorFactory } from '../../candidates/opinions.ts';
+import type { IncarnationHeartbeats } from '../../candidates/replay.ts';
+import { meetsLimit } from '../checks/verdict.ts';
+import { HEARTBEATS_UNTIL_SETTLED } from '../settling.ts';
+import { isCandidateInTrial } from '../trial.ts';
+import { SteadyHeartbeats } from './heartbeats.ts';
+import { OldDetector } from './old-detector.ts';
+
+/** The age at which checks must still hold: over a day at 1 s. A judgement call. */
+const OLD_AGE_HEARTBEATS = 100_000;
+/** The old detectors that screen for a change, and that replay trials. A program is far slower to age. */
+const OLD_DETECTORS = {
+  inProcess: { screening: 3, replaying: 12 },
+  external: { screening: 1, replaying: 3 },
+};
+const SCREENED_TIMEOUTS_PER_LINK = 128;
+const SCREENED_QUANTILES = [0.05, 0.5, 0.95];
+/** A smaller change of the timeout is not judged. A judgement call. */
+const MIN_TIMEOUT_CHANGE = 0.02;
+
+/** Scores trials with the detectors of `definition`, and judges the checks on those so far. */
+export interface AgedTrialJudge {
+  add(trial: RecordedTrial): void;
+  listChecks(): CheckResult[];
+}
+
+export interface AgedSubject {
+  readonly candidate: Candidate;
+  readonly definition: DetectorDefinition;
+  readonly checks: ScenarioChecks;
+  readTrials(): Iterable<RecordedTrial>;
+  createJudge(definition: DetectorDefinition): Promise<AgedTrialJudge>;
+}
+
+type Direction = 'longer' | 'shorter';
+
+/** The metrics that get worse if the timeout changes in a direction. */
+const THREATENED_METRICS: Readonly<Record<Direction, readonly string[]>> = {
+  longer: ['detection_time', 'missed', 'undetected', 'unreachable_time'],
+  shorter: [
+    'false_positives',
+    'false_positives_clean',
+    'false_positives_stall',
+    'false_positives_healthy',
+    'false_positives_partition',
+    'false_positive_rate',
+    'query_accuracy',
+    'query_accuracy_reachable',
+    'tolerated_pause',
+  ],
+};
+
+interface TimeoutChange {
+  readonly young: Ms;
+  readonly old: Ms;
+}
+
+/** Returns the checks, with the verdict of an old detector wherever its age breaks a limit. */
+export async function judgeAtOldAge(
+  young: readonly CheckResult[],
+  subject: AgedSubject,
+): Promise<CheckResult[]> {
+  const { candidate, checks } = subject;
+  const threats = young.map((check) => findThreat(check, checks));
+  const isBuiltInConstant = candidate.file === undefined && candidate.constantTimeout !== undefined;
+  if (isBuiltInConstant || threats.every((threat) => threat === undefined)) return [...young];
+  const aging = new Aging(subject);
+  const changes = aging.screen();
+  const directions = new Set(threats.filter((threat) => threat !== undefined && changes.has(threat)));
+  if (directions.size === 0) return [...young];
+  const judged = await aging.replayTrials(directions.has('shorter'));
+  return young.map((check, i) => {
+    const direction = threats[i];
+    const change = direction && changes.get(direction);
+    const old = change && judged[direction].find((other) => isSameCheck(other, check));
+    if (!old || !isBrokenByAge(check, old, checks)) return check;
+    const age = `after ${aging.describeAge()} under this scenario’s lasting faults`;
+    const timeouts = `${formatTimeout(change.old)} instead of ${formatTimeout(change.young)}`;
+    return {
+      ...old,
+      why: `${age}, ${old.why}`,
+      likely: `the detector’s age: ${age}, its timeout is ${timeouts}`,
+    };
+  });
+}
+
+/** Returns the change of the timeout that could break a check, unless it has failed already. */
+function findThreat(check: CheckResult, { expectations }: ScenarioChecks): Direction | undefined {
+  if (check.verdict === 'fail' || check.verdict === 'invalid' || check.level === 'warn') return undefined;
+  if (check.metric === undefined)
+    return expectations.some(({ text, opinion }) => text === check.condition && opinion === 'suspect')
+      ? 'longer'
+      : undefined;
+  return (['longer', 'shorter'] as const).find((direction) =>
+    THREATENED_METRICS[direction].includes(check.metric!),
+  );
+}
+
+function isSameCheck(a: CheckResult, b: CheckResult): boolean {
+  return a.condition === b.condition && a.phase === b.phase && a.level === b.level;
+}
+
+/** An undecided estimate within the limit breaks no pass, unless that was calculated for another timeout. */
+function isBrokenByAge(young: CheckResult, old: CheckResult, { thresholds }: ScenarioChecks): boolean {
+  if (old.verdict !== 'inconclusive') return old.verdict === 'fail';
+  if (young.verdict !== 'pass') return false;
+  const limit = thresholds.find(({ text }) => text === old.condition);
+  const value = old.measured?.value ?? undefined;
+  return (
+    young.measured?.isCalculated ?? (limit !== undefined && value !== undefined && !meetsLimit(limit, value))
+  );
+}
+
+function formatTimeout(timeout: Ms): string {
+  return Number.isFinite(timeout) ? formatDurationSpaced(Math.max(0, timeout)) : 'infinite';
+}
+
+class Aging {
+  readonly #subject: AgedSubject;
+  readonly #age: number;
+  readonly #counts: (typeof OLD_DETECTORS)['inProcess'];
+  readonly #steady: SteadyHeartbeats;
+  #interval: Ms = 0;
+
+  constructor(subject: AgedSubject) {
+    const { candidate, definition } = subject;
+    // A built-in detector is held to the `memory` that it declares.
+    const memory = candidate.file === undefined ? (definition.memory?.(candidate.params) ?? 0) : Infinity;
+    this.#subject = subject;
+    this.#age = Math.min(OLD_AGE_HEARTBEATS, 2 * (memory + HEARTBEATS_UNTIL_SETTLED));
+    this.#counts = OLD_DETECTORS[isExternalProgram(candidate.file) ? 'external' : 'inProcess'];
+    this.#steady = new SteadyHeartbeats(subject.readTrials(), candidate, this.#counts.screening * this.#age);
+  }
+
+  describeAge(): string {
+    return `${this.#age.toLocaleString('en-US')} heartbeats (${formatDurationSpaced(this.#age * this.#interval)})`;
+  }
+
+  /** Compares the timeouts of new and old detectors on the first links, and returns the largest changes. */
+  screen(): Map<Direction, TimeoutChange> {
+    const { candidate, definition } = this.#subject;
+    const changes = new Map<Direction, TimeoutChange>();
+    const trial = Iterator.from(this.#subject.readTrials()).find((first) =>
+      isCandidateInTrial(first, candidate),
+    );
+    if (!trial || this.#steady.count === 0) return changes;
+    this.#interval = trial.plan.scenario.heartbeat.interval;
+    const { definition: aged } = this.#ageDefinition(this.#counts.screening);
+    for (const observation of trial.observations.slice(0, this.#counts.screening)) {
+      const [life] = splitByIncarnation(observation.link, dropStaleHeartbeats(observation), trial.end.end);
+      if (!life) continue;
+      const sample = (source: DetectorDefinition): Float64Array =>
+        sampleTimeouts(
+          createLinkDetectorFactory(trial, life.link, source, candidate.params),
+          life,
+          trial.plan.scenario.warmup,
+        );
+      const young = sample(definition);
+      const old = sample(aged);
+      for (const quantile of SCREENED_QUANTILES) {
+        const rank = Math.floor(quantile * young.length);
+        noteChange(changes, { young: young[rank]!, old: old[rank]! });
+      }
+    }
+    return changes;
+  }
+
+  /**
+   * A longer timeout is judged on the first trials, while each link has an old detector of its own. A rate needs all
+   * trials, in which the old detectors take turns.
+   */
+  async replayTrials(needsAll: boolean): Promise<Record<Direction, CheckResult[]>> {
+    const { candidate, createJudge, readTrials } = this.#subject;
+    const { definition, countLives } = this.#ageDefinition(this.#counts.replaying);
+    const judge = await createJudge(definition);
+    let longer: CheckResult[] | undefined;
+    for (const trial of readTrials()) {
+      if (!isCandidateInTrial(trial, candidate)) continue;
+      judge.add(trial);
+      if (countLives() < this.#counts.replaying) continue;
+      longer ??= judge.listChecks();
+      if (!needsAll) return { longer, shorter: [] };
+    }
+    const shorter = judge.listChecks();
+    return { longer: longer ?? shorter, shorter };
+  }
+
+  #ageDefinition(count: number): { definition: DetectorDefinition; countLives(): number } {
+    const { definition } = this.#subject;
+    const detectors: OldDetector[] = [];
+    let lives = 0;
+    const create: DetectorDefinition['create'] = (params, context) => {
+      const turn = lives++ % count;
+      const getPast = () => this.#steady.join(this.#age, (turn * GOLDEN_RATIO_CONJUGATE) % 1);
+      detectors[turn] ??= new OldDetector(definition.create(params, context), context.interval, getPast);
+      return detectors[turn].resume();
+    };
+    return { definition: { ...definition, create }, countLives: () => lives };
+  }
+}
+
+/** Returns some of a detector's timeouts after the warm-up, in ascending order. */
+function sampleTimeouts(create: () => Detector, life: IncarnationHeartbeats, warmup: Ms): Float64Array {
+  const { at } = life;
+  const first = Math.min(lowerBound(at, warmup), at.length - 1);
+  const stride = Math.ceil((at.length - first) / SCREENED_TIMEOUTS_PER_LINK);
+  const isSampled = (row: number): boolean => row >= first && (row - first) % stride === 0;
+  const horizonOf = (row: number): Ms => (isSampled(row) ? Number.POSITIVE_INFINITY : UNREAD);
+  try {
+    return collectDeadlines(create(), { ...life, from: 0, to: at.length, horizonOf })
+      .map((deadline, row) => deadline - at[row]!)
+      .filter((_, row) => isSampled(row))
+      .sort();
+  } catch {
+    // A detector that throws suspects nobody. The replay of the trials reports its error.
+    return at.filter((_, row) => isSampled(row)).fill(Number.POSITIVE_INFINITY);
+  }
+}
+
+function noteChange(changes: Map<Direction, TimeoutChange>, change: TimeoutChange): void {
+  const size = ({ young, old }: TimeoutChange): number => Math.abs(old - young);
+  if (!(size(change) > MIN_TIMEOUT_CHANGE * Math.min(change.young, change.old))) return;
+  const direction = change.old > change.young ? 'longer' : 'shorter';
+  const largest = changes.get(direction);
+  if (!largest || size(change) > size(largest)) changes.set(direction, change);
+}
