@@ -1,6 +1,6 @@
 /** The help texts, value parsers and defaults of options that several commands share. */
 import { relative, resolve } from 'node:path';
-import { InvalidArgumentError } from '@commander-js/extra-typings';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type * as z from 'zod';
 import { builtInReporters, type ReporterName, validateReporterName } from '../../../reports/index.ts';
 import type { Shard } from '../../base/model/planned-scenario.ts';
@@ -176,4 +176,18 @@ export function parseTimeZoneFlag(text: string): string {
   } catch {
     throw new InvalidArgumentError('Expected a time zone such as Europe/Berlin or UTC.');
   }
+}
+
+export function createLogTimeZoneOption() {
+  return new Option(
+    '--time-zone <name>',
+    'time zone of the times in a log that have no offset, such as Europe/Berlin (default: one whose clocks never change)',
+  ).argParser(parseTimeZoneFlag);
+}
+
+export function createLongGapsOption() {
+  return new Option(
+    '--long-gaps <meaning>',
+    'what it means if a log has no row for over an hour and 100 intervals: the links were down (outages), or the logger was off (breaks), whose time is then left out (default: breaks if the log lists failures, but none beside the gap)',
+  ).choices(['outages', 'breaks'] as const);
 }

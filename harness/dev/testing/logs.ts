@@ -4,19 +4,17 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect } from 'vitest';
 import type { Ms } from '../../base/model/cluster.ts';
-import type { ImportFormatOptions } from '../../operations/import/define.ts';
-import { type ImportFormatsByName, type ImportSummary, importLog } from '../../operations/import/index.ts';
+import type { ImportFormatOptions, LogOptions } from '../../operations/import/define.ts';
+import { type ImportFormatsByName, importLog } from '../../operations/import/index.ts';
 import { createLogReadStream } from '../../operations/import/lines.ts';
+import type { ImportSummary } from '../../operations/import/probes/index.ts';
 import { readTrace } from '../../trace/read.ts';
 import type { Observation, Trace, Trial } from '../../trace/trace.ts';
 import { createTestFolder } from './projects.ts';
 
-interface ImportRequest extends ImportFormatOptions {
+interface ImportRequest extends ImportFormatOptions, LogOptions {
   readonly from?: string;
   readonly formats?: ImportFormatsByName;
-  readonly interval?: Ms;
-  readonly peer?: string;
-  readonly ignoreUnread?: boolean;
 }
 
 export interface ImportedTrace {
@@ -49,7 +47,7 @@ export async function importLogFileForTest(
 async function importFrom(
   source: Readable,
   path: string,
-  { from, formats, interval, peer, ignoreUnread, ...options }: ImportRequest,
+  { from, formats, interval, peer, ignoreUnread, timeZone, longGaps, ...options }: ImportRequest,
 ): Promise<ImportedTrace> {
   const folder = createTestFolder();
   const out = join(folder, 'x.fltrace');
@@ -58,7 +56,7 @@ async function importFrom(
     const imported = await importLog(
       source,
       path,
-      { from, formats, out, name: 'x', interval, peer, options, ignoreUnread },
+      { from, formats, out, name: 'x', interval, peer, options, ignoreUnread, timeZone, longGaps },
       (line) => logLines.push(line),
       new AbortController().signal,
     );

@@ -88,7 +88,8 @@ describe('with --lost infer', () => {
   });
 
   test('rejects a gap of more than ten million heartbeats', async () => {
-    await expect(infer([0, 100, 200, 2e9], 100)).rejects.toMatchObject({
+    const request = { from, lost: 'infer', interval: 100, longGaps: 'outages' };
+    await expect(importLogText('0\n100\n200\n2e9', request)).rejects.toMatchObject({
       code: 'invalid-file',
       where: 'x.log',
     });

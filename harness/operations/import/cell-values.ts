@@ -1,8 +1,9 @@
-/** Parses the cell values that report a probe's outcome: numbers in any notation, and status words. */
+/** Recognizes the values of cells and fields: numbers in any notation, status words and times. */
 import { DURATION_UNIT, LEADING_MINUTES } from './durations.ts';
 
 /** Matches an empty cell, or a placeholder such as `null` or `n/a`. */
 export const EMPTY_CELL_REGEX = /^(?:nan|null|none|n\/?a|#n\/a|nil|undefined|\\n|-|–)?$/i;
+export const IP_ADDRESS: RegExp = /^(?:\d{1,3}(?:\.\d{1,3}){3}|[\da-f]{1,4}(?::[\da-f]{0,4}){3,7})$/i;
 
 const QUANTITY = new RegExp(
   String.raw`^[<>~]?\s?${LEADING_MINUTES}([+-]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[+-]?\d+)?)\s?(?:%|${DURATION_UNIT})?$`,
@@ -48,4 +49,20 @@ export function isExplicitStatus(cell: string): boolean {
 
 export function containsFailureWord(text: string): boolean {
   return FAILURE.test(text);
+}
+
+/** Matches a time of day with an optional date, or a Unix timestamp in seconds to nanoseconds. */
+const TIME =
+  /^(?:(?:\p{L}{1,9}\.?,? ){0,2}\d[\d\p{L}./, -]*?[T_ ])?\d\d?:\d\d:\d\d(?:[.,]\d+)?(?: ?[AP]\.?M\.?)?(?: ?(?:Z|UTC|GMT|[+-]\d\d(?::?\d\d)?))?$|^1(?:\d{9}(?:\.\d+)?|\d{12}(?:\.\d+)?|\d{15}|\d{18})$/iu;
+/** Matches a date with a time of day that has no seconds. */
+const MINUTE_TIME = /^(\d{1,4}[-/.]\d\d?[-/.]\d{1,4}[T_ ]+\d\d?:\d\d)(?= ?(?:[AP]M|Z|UTC)?$)/i;
+
+/** Returns whether a cell holds a time of day with an optional date, or a Unix timestamp. */
+export function isTimestampCell(cell: string): boolean {
+  return cell.length < 60 && TIME.test(addMissingSeconds(cell.trim()));
+}
+
+/** Turns `2026-03-04 10:10` into `2026-03-04 10:10:00`, and leaves any other text as it is. */
+export function addMissingSeconds(time: string): string {
+  return time.replace(MINUTE_TIME, '$1:00');
 }

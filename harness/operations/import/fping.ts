@@ -1,17 +1,10 @@
 /** Imports the output of fping with -l, -c or -C. The line formats come from fping's src/fping.c. */
+
 import { FlatlineError } from '../../base/util/errors.ts';
-import { isTimeWithoutZone } from './daylight-saving.ts';
-import type { ImportFormat, ImportJob } from './define.ts';
+import type { ImportFormat, ImportJob, LogDescription } from './define.ts';
 import { forEachLogLine, type LineFieldParser } from './lines.ts';
 import { LogTimestampParser } from './log-clock.ts';
-import type { LogConversionMetadata } from './rows.ts';
-import {
-  addLostHeartbeatsBetween,
-  type HeartbeatSendSlot,
-  inferNominalInterval,
-  LostHeartbeatFiller,
-} from './schedule.ts';
-import { ExternalRowSorter } from './sort.ts';
+import { type ProbeSeries, requireProbeCountWithinLimit } from './probes/collector.ts';
 
 /**
  * Matches the result of one probe: `[1790000000.01050] db1 : [0], 64 bytes, 0.50 ms (0.52 avg, 0% loss)` or
@@ -47,17 +40,12 @@ const fping: ImportFormat = {
     (head.length > 0 && head.every((line) => SINGLE_CHECK.test(line))) ||
     (ROUND_TRIPS.test(head[0] ?? '') && !/^[\d.]+ /.test(head[0]!.replace(/^\d+(?:\.\d+){3}/, 'host'))),
   async read(job) {
-    if (job.peer !== undefined)
-      throw new FlatlineError('unsupported', 'fping already names its hosts', {
-        where: 'flag --peer',
-        fix: 'remove --peer',
-      });
     const probes = new FpingLogReader(job);
-    job.unused.resolutionHint = 'remove the lines that fping did not write';
+    job.unused.describeFix = () => 'remove the lines that fping did not write';
     await forEachLogLine(job.log, (text, fields, ended) => probes.addLine(text, fields, ended), {
       maxLength: MAX_LINE_LENGTH,
     });
-    return await probes.convert();
+    return probes.end();
   },
 };
 export default fping;
@@ -69,29 +57,26 @@ export default fping;
 const MAX_LINE_LENGTH = 2 ** 20;
 
 interface Host {
-  readonly peer: number;
+  readonly series: ProbeSeries;
   /** The lowest and highest probe numbers, whether or not the probes were answered. */
   lowest: number;
   highest: number;
   hasProbeLines: boolean;
   hasRoundTrips: boolean;
-  first?: HeartbeatSendSlot;
-  last?: HeartbeatSendSlot;
 }
 
 class FpingLogReader {
   readonly #job: ImportJob;
   readonly #hosts = new Map<string, Host>();
-  /** One row per reply: peer index, sequence number, round trip and timestamp. Times are in microseconds. */
-  readonly #replies: ExternalRowSorter;
-  readonly #clock = new LogTimestampParser();
-  #replyCount = 0;
+  readonly #clock: LogTimestampParser;
+  /** The number and the send time of the first reply. All hosts are probed in the same rounds. */
+  #firstReply: ProbeSeries['schedule'];
   #hasStamps: boolean | undefined;
-  #hasLocalTimes = false;
+  #hasDates = false;
 
   constructor(job: ImportJob) {
     this.#job = job;
-    this.#replies = new ExternalRowSorter(job.scratch);
+    this.#clock = new LogTimestampParser(job.timeZone);
     this.#clock.recognize(job.log.head.flatMap((line) => PROBE.exec(line)?.[1] ?? []));
   }
 
@@ -106,15 +91,13 @@ class FpingLogReader {
   }
 
   #host(name: string): Host {
-    const host = this.#hosts.get(name) ?? {
-      peer: this.#job.rows.peerIndex(name),
+    return this.#hosts.getOrInsertComputed(name, () => ({
+      series: this.#job.probes.start(name),
       lowest: Number.POSITIVE_INFINITY,
       highest: -1,
       hasProbeLines: false,
       hasRoundTrips: false,
-    };
-    this.#hosts.set(name, host);
-    return host;
+    }));
   }
 
   #addProbe(
@@ -135,13 +118,15 @@ class FpingLogReader {
     host.hasProbeLines = true;
     host.lowest = Math.min(host.lowest, seq);
     host.highest = Math.max(host.highest, seq);
-    if (rtt !== undefined)
-      this.#addReply(host, seq, rtt, stamp === undefined ? 0 : this.#parseStamp(stamp, fields));
+    if (rtt !== undefined) this.#addReply(host, seq, rtt, fields, stamp);
   }
 
-  #addReply({ peer }: Host, seq: number, rtt: string, at: number): void {
-    this.#replyCount++;
-    this.#replies.push(peer, seq, Math.round(1000 * Number(rtt)), at);
+  #addReply({ series }: Host, seq: number, rtt: string, fields: LineFieldParser, stamp?: string): void {
+    const latency = Math.round(1000 * Number(rtt));
+    const time = stamp === undefined ? undefined : this.#parseStamp(stamp, fields);
+    const resolution = this.#hasDates && this.#clock.precision > 1 ? 1000 * this.#clock.precision : 0;
+    series.add({ isLost: false, seq, time, resolution, latency, line: fields.line });
+    this.#firstReply ??= time === undefined ? { seq: 0, time: 0 } : { seq, time: time - latency };
   }
 
   /**
@@ -155,7 +140,7 @@ class FpingLogReader {
       throw fields.error(`expected a time, not "${stamp}"`, {
         fix: 'run fping with -D and without --timestamp-format',
       });
-    this.#hasLocalTimes = isTimeWithoutZone(stamp);
+    this.#hasDates = true;
     return 1000 * at;
   }
 
@@ -171,7 +156,7 @@ class FpingLogReader {
     if (host.hasProbeLines) return;
     host.lowest = 0;
     roundTrips.forEach((rtt, seq) => {
-      if (rtt !== '-') this.#addReply(host, seq, rtt, 0);
+      if (rtt !== '-') this.#addReply(host, seq, rtt, fields);
     });
   }
 
@@ -189,82 +174,36 @@ class FpingLogReader {
       return;
     }
     const host = this.#host(name!);
+    requireProbeCountWithinLimit(Number(sent), fields.where);
     if (!host.hasProbeLines) host.lowest = 0;
     host.highest = Math.max(host.highest, Number(sent) - 1);
   }
 
-  async convert(): Promise<LogConversionMetadata> {
-    const job = this.#job;
-    if (this.#replyCount === 0)
+  end(): LogDescription {
+    if (!this.#firstReply)
       throw new FlatlineError(
         'not-enough-data',
         'the log has only totals or timeouts, and no individual replies',
         {
-          where: job.log.file,
+          where: this.#job.file,
           fix: 'record with fping -D -l HOST…, without -q and -Q',
         },
       );
-    const scheduled = job.interval ?? DEFAULT_INTERVAL_MS;
-    const hosts = [...this.#hosts.values()];
-    const filler = new LostHeartbeatFiller(job);
-    for await (const block of this.#replies.blocks()) {
-      for (let i = 0; i < block.length; i += 4) {
-        const host = hosts[block[i]!]!;
-        const seq = block[i + 1]!;
-        const rtt = block[i + 2]!;
-        const stamp = block[i + 3]!;
-        if (seq === host.last?.seq) continue;
-        // The timestamp of an fping line is the time of the reply, not of the request.
-        const sent = this.#hasStamps ? stamp - rtt : Math.round(1000 * seq * scheduled);
-        if (host.last && sent < host.last.sent - 1e6) throw this.#backwardsClockError(seq);
-        filler.heard(host.peer, seq, sent, sent + rtt);
-        host.last = { seq, sent };
-        host.first ??= host.last;
-      }
-    }
-    const interval = this.#hasStamps ? inferNominalInterval(job) : scheduled;
-    // All hosts are probed in the same rounds, so any reply gives the schedule for a host that never replied.
-    const anyReply = hosts.find(({ first }) => first)!.first!;
-    for (const host of hosts) this.#addLostAtEnds(host, anyReply, 1000 * interval);
-    const clock = 'the clock of the host that ran fping; delays are round trips';
-    if (!this.#hasStamps) {
-      const method = `probes are sent every ${interval} ms and arrive one round trip later; probes without a reply are lost`;
-      return { interval, assumesInterval: true, sendTimes: 'scheduled', clock, method };
+    for (const { series, lowest, highest } of this.#hosts.values()) {
+      if (series.count === 0) series.schedule = this.#firstReply;
+      if (!this.#hasStamps) series.interval = this.#job.interval;
+      // The first and the last probe are lost, unless they have a reply.
+      for (const seq of highest >= lowest ? [lowest, highest] : []) series.add({ isLost: true, seq });
     }
     return {
-      interval,
-      sendTimes: 'stamped',
-      startAtZero: true,
-      epoch: this.#clock.epoch || 0,
-      hasLocalTimes: this.#hasLocalTimes,
-      clock,
-      method: 'send times are timestamps minus round trips; probes without a reply are lost, evenly spaced',
+      numbering: 'logger',
+      times: { kind: 'complete', role: 'arrived', sendTimes: this.#hasStamps ? 'stamped' : 'scheduled' },
+      clock: 'the clock of the host that ran fping; delays are round trips',
+      method: `send times are ${this.#hasStamps ? 'timestamps minus round trips' : 'those of fping’s schedule'}; probes without a reply are lost`,
+      defaultInterval: DEFAULT_INTERVAL_MS,
+      calendar: this.#hasDates ? this.#clock : undefined,
+      keepsOrigin: !this.#hasStamps,
     };
-  }
-
-  #addLostAtEnds(
-    { peer, lowest, highest, first, last }: Host,
-    anyReply: HeartbeatSendSlot,
-    interval: number,
-  ): void {
-    const slotAt = (seq: number, reference: HeartbeatSendSlot): HeartbeatSendSlot => ({
-      seq,
-      sent: reference.sent + (seq - reference.seq) * interval,
-    });
-    if (first && last) {
-      addLostHeartbeatsBetween(this.#job, peer, slotAt(lowest - 1, first), first);
-      addLostHeartbeatsBetween(this.#job, peer, last, slotAt(highest + 1, last));
-    } else {
-      addLostHeartbeatsBetween(this.#job, peer, slotAt(lowest - 1, anyReply), slotAt(highest + 1, anyReply));
-    }
-  }
-
-  #backwardsClockError(seq: number): FlatlineError {
-    const cause = this.#hasLocalTimes ? '; the end of daylight saving time is the likely cause' : '';
-    return new FlatlineError('invalid-file', `timestamps go backwards at probe ${seq}${cause}`, {
-      where: this.#job.log.file,
-      fix: 'split the log at that probe, and import each part separately',
-    });
   }
 }
 

@@ -1,13 +1,10 @@
 import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import type { GroundTruthEvent } from '../../trace/trace.ts';
-import type { ImportFormat, ImportJob } from './define.ts';
+import { type ImportFormat, SIMULATED_SENDER } from './define.ts';
 import { forEachLogLine, type LineFieldParser } from './lines.ts';
-import { DEFAULT_SENDER_NAME } from './rows.ts';
-import { assertWithinHeartbeatLimit } from './schedule.ts';
-import { DiskBackedNumberList } from './scratch.ts';
+import { type ProbeSeries, requireProbeCountWithinLimit } from './probes/collector.ts';
+import { DEFAULT_SENDER_NAME } from './probes/prepare.ts';
 
-const DEFAULT_INTERVAL_MS = 100;
 const DEFAULT_DELAY_MS = 1;
 
 /**
@@ -58,26 +55,24 @@ const gcLog: ImportFormat = {
       .map((line) => line.replace(CONTAINER_PREFIX, ''))
       .some((line) => CLASSIC.test(line) || UNIFIED.test(line) || STOPPED.test(line)),
   async read(job) {
-    const { interval = DEFAULT_INTERVAL_MS, options, scratch, log } = job;
+    const {
+      interval = SIMULATED_SENDER.defaultInterval,
+      peer: node = DEFAULT_SENDER_NAME,
+      options,
+      log,
+    } = job;
     const delay = options.delay ?? DEFAULT_DELAY_MS;
     const skip = options.stalled === 'skip';
     const reader = new PauseReader();
-    const pauses = new DiskBackedNumberList(scratch);
-    let sender: PausedSender | undefined;
-    const add = (pause: Pause | undefined): void => {
-      if (!pause) return;
-      sender ??= new PausedSender(job, reader.start, 1000 * interval, 1000 * delay, skip);
-      sender.pause(pause);
-      pauses.push(pause.from);
-      pauses.push(pause.until);
-    };
+    const pauses: Pause[] = [];
     const readLine = (text: string, fields: LineFieldParser): void => {
-      add(reader.line(text, fields));
-      assertWithinHeartbeatLimit(fields, reader.end - reader.start, 1000 * interval);
+      const pause = reader.line(text, fields);
+      if (pause) pauses.push(pause);
+      requireProbeCountWithinLimit((reader.end - reader.start) / (1000 * interval), fields.where);
     };
     // A JVM writes paths and its own messages in the local code page.
     await forEachLogLine(log, readLine, { decoding: 'lenient' });
-    add(reader.last);
+    if (reader.last) pauses.push(reader.last);
     if (reader.isCutOff) job.warn('ignored the last pause because its entry is truncated');
     if (pauses.length === 0) {
       throw new FlatlineError('not-enough-data', 'the log has no pauses with a timestamp', {
@@ -85,18 +80,22 @@ const gcLog: ImportFormat = {
         fix: 'log with -Xlog:gc*:file=gc.log:time,uptime, or before Java 9 with -Xloggc:gc.log -XX:+PrintGCTimeStamps',
       });
     }
+    const sender = { start: reader.start, interval: 1000 * interval, latency: 1000 * delay, skip };
+    simulateSender(job.probes.of(), sender, pauses);
     const afterPause = skip
       ? 'after a pause, only the newest heartbeat is sent'
       : 'after a pause, all delayed heartbeats are sent at once';
     return {
-      interval,
-      assumesInterval: true,
-      sendTimes: 'scheduled',
-      startAtZero: true,
-      epoch: reader.epoch,
+      ...SIMULATED_SENDER,
+      calendar: { epoch: reader.epoch, hasLocalTimes: false },
       clock: 'the JVM’s clock, shared by sender and observer',
-      method: `a heartbeat is sent every ${interval} ms and takes ${delay} ms; ${pauses.length / 2} pauses stall the sender; ${afterPause}`,
-      truth: iterateStalls(pauses, job.peer ?? DEFAULT_SENDER_NAME),
+      method: `a heartbeat is sent every ${interval} ms and takes ${delay} ms; ${pauses.length} pauses stall the sender; ${afterPause}`,
+      truth: pauses.map(({ from, until }) => ({
+        cause: 'stall',
+        node,
+        from: from / 1000,
+        until: until / 1000,
+      })),
     };
   },
 };
@@ -214,55 +213,29 @@ class PauseReader {
   }
 }
 
-/** A simulated sender that sends heartbeats on a fixed schedule, except during pauses. */
-class PausedSender {
-  readonly #job: ImportJob;
-  readonly #peer: number;
-  readonly #start: number;
-  readonly #interval: number;
-  readonly #delay: number;
-  readonly #skip: boolean;
-  #slot = 0;
-
-  constructor(job: ImportJob, start: number, interval: number, delay: number, skip: boolean) {
-    this.#job = job;
-    this.#peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
-    this.#start = start;
-    this.#interval = interval;
-    this.#delay = delay;
-    this.#skip = skip;
-  }
-
-  /**
-   * Sends every heartbeat that is due before the end of this pause. The trace therefore ends with the log's
-   * last pause.
-   */
-  pause({ from, until }: Pause): void {
-    for (; this.#due() < from; this.#slot++) this.#send(this.#due());
-    for (; this.#due() < until; this.#slot++) {
-      const isLast = this.#due() + this.#interval >= until;
-      if (isLast || !this.#skip) this.#send(until);
-    }
-  }
-
-  #due(): number {
-    return this.#start + Math.round(this.#slot * this.#interval);
-  }
-
-  #send(at: number): void {
-    this.#job.rows.heard(this.#peer, this.#slot, at, at + this.#delay);
-  }
+/** A sender that keeps a fixed schedule, except during pauses. Times are in microseconds. */
+interface PausedSender {
+  readonly start: number;
+  readonly interval: number;
+  readonly latency: number;
+  /** Whether it sends only the newest heartbeat after a pause. */
+  readonly skip: boolean;
 }
 
-async function* iterateStalls(
-  pauses: DiskBackedNumberList,
-  node: string,
-): AsyncGenerator<GroundTruthEvent[]> {
-  for await (const block of pauses.forwards()) {
-    const truth: GroundTruthEvent[] = [];
-    for (let i = 0; i < block.length; i += 2)
-      truth.push({ cause: 'stall', node, from: block[i]! / 1000, until: block[i + 1]! / 1000 });
-    if (truth.length > 0) yield truth;
+/** Sends every heartbeat that is due before the end of the last pause. */
+function simulateSender(
+  series: ProbeSeries,
+  { start, interval, latency, skip }: PausedSender,
+  pauses: readonly Pause[],
+): void {
+  let seq = 0;
+  const findDueTime = (): number => start + Math.round(seq * interval);
+  for (const { from, until } of pauses) {
+    for (; findDueTime() < until; seq++) {
+      const due = findDueTime();
+      const isSkipped = skip && due >= from && due + interval < until;
+      if (!isSkipped) series.add({ isLost: false, seq, time: due < from ? due : until, latency });
+    }
   }
 }
 

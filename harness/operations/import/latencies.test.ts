@@ -84,7 +84,11 @@ describe('a latency becomes the delay', () => {
   });
 
   test('arrival times in whole seconds keep their interval', async () => {
-    const log = writeLog('received_at,rtt_ms', ({ sent, ms }) => `${sent},${ms}`, [20, 23, 26, 29, 20]);
+    const log = writeLog(
+      'received_at,rtt_ms',
+      ({ sent, ms }) => `${sent.replace('.000', '')},${ms}`,
+      [20, 23, 26, 29, 20],
+    );
     expect((await importLogText(log)).trace.about.interval).toBe(1000);
   });
 });
@@ -93,7 +97,7 @@ describe('a latency that is not used', () => {
   test.each<readonly [string, ...Case]>([
     ['--unit', 'sent_at,rtt', ({ sent, ms }) => `${sent},${ms}`],
     ['--unit', '', ({ sent, ms }) => JSON.stringify({ sent, ok: true, latency: ms })],
-    ['--columns "sent,latency"', 'time,rtt_ms', ({ sent }) => `${sent},20`],
+    ['--columns "time=sent"', 'time,rtt_ms', ({ sent }) => `${sent},20`],
     ['--columns', 'sent_at,min_rtt_ms,max_rtt_ms', ({ sent, ms }) => `${sent},${ms},${ms + 1}`],
     ['1.500 may mark thousands', 'sent_at;rtt_ms', ({ sent, ms }) => `${sent};${ms.toLocaleString('de')}`],
     ['over an hour', 'sent_at,rtt_s', ({ sent, ms }) => `${sent},${1001 * ms}`],
@@ -104,11 +108,10 @@ describe('a latency that is not used', () => {
     expect(trace.about.origin).toContain('is not used');
   });
 
-  test('gets a warning if --columns skips it', async () => {
+  test('is noted if --columns skips it', async () => {
     const log = writeLog('sent_at,rtt_ms', ({ sent, ms }) => `${sent},${ms}`);
-    const { imported, said } = await importLogText(log, { columns: ['time', '-'] });
+    const { imported } = await importLogText(log, { columns: ['time', '-'] });
     expect(imported.mayOmitLatency).toBe(true);
-    expect(said[1]).toContain('"rtt_ms" is not used');
   });
 
   test('may be any column of varying numbers', async () => {

@@ -147,7 +147,3 @@ test.each([
 ])('rejects %s', async (_, text, code, where) => {
   await expect(importLogText(text, { from: 'leases' })).rejects.toMatchObject({ code, where });
 });
-
-test('rejects --peer', async () => {
-  await expect(importLogText(GOOD, { peer: 'n1' })).rejects.toMatchObject({ where: 'flag --peer' });
-});

@@ -1,7 +1,6 @@
-import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
 import { forEachLogLine, LineFieldParser } from './lines.ts';
-import { inferNominalInterval } from './schedule.ts';
+import type { ProbeSeries } from './probes/collector.ts';
 
 const COMMAND = 'kubectl get lease -A -w -o json';
 const API = /"coordination\.k8s\.io\//;
@@ -15,20 +14,13 @@ const leases: ImportFormat = {
   options: [],
   recognize: (head) => head[0]?.startsWith('{') === true && head.some((line) => API.test(line)),
   async read(job) {
-    if (job.peer !== undefined) {
-      throw new FlatlineError('unsupported', 'leases already name their holders', {
-        where: 'flag --peer',
-        fix: 'remove --peer',
-      });
-    }
     const renewals = new Renewals(job);
     await eachObject(job, (object, fields) => renewals.add(object, fields));
     renewals.end();
     return {
-      interval: inferNominalInterval(job),
-      sendTimes: 'unknown',
-      startAtZero: true,
-      clock: 'each holder’s clock; arrival times are unknown and set to the renewal times',
+      numbering: 'arrivals',
+      times: { kind: 'alone' },
+      clock: 'each holder’s clock',
       method:
         'each renewal of a lease is a heartbeat of its holder, numbered consecutively, assuming no loss',
     };
@@ -106,15 +98,14 @@ interface Lease {
   holder: string;
   /** The last renewal, in microseconds since 1970. */
   renewed: number;
-  peer: number;
-  renewals: number;
+  readonly series: ProbeSeries;
 }
 
 class Renewals {
   readonly #job: ImportJob;
   readonly #leases = new Map<string, Lease>();
-  /** For each holder, the leases that it held and its peer index for each of them. */
-  readonly #holders = new Map<string, { readonly lease: string; readonly peer: number }[]>();
+  /** For each holder, the leases that it held and its series for each of them. */
+  readonly #holders = new Map<string, { readonly lease: string; readonly series: ProbeSeries }[]>();
   #outOfOrderCount = 0;
 
   constructor(job: ImportJob) {
@@ -150,7 +141,7 @@ class Renewals {
   end(): void {
     for (const [holder, held] of this.#holders) {
       const isOnly = new Set(held.map(({ lease }) => lease)).size === 1;
-      for (const { lease, peer } of held) this.#job.rows.rename(peer, isOnly ? holder : `${holder}/${lease}`);
+      if (!isOnly) for (const { lease, series } of held) series.peer = `${holder}/${lease}`;
     }
     if (this.#outOfOrderCount > 0)
       this.#job.warn(
@@ -163,17 +154,14 @@ class Renewals {
    * because no renewals were expected from it in between.
    */
   #renew(name: string, lease: Lease | undefined, holder: string, renewed: number): void {
-    const { rows } = this.#job;
     let current = lease;
     if (current?.holder !== holder) {
-      current = { holder, renewed, peer: rows.addPeer(holder), renewals: 0 };
+      current = { holder, renewed, series: this.#job.probes.start(holder) };
       this.#leases.set(name, current);
-      const held = this.#holders.get(holder) ?? [];
-      held.push({ lease: name, peer: current.peer });
-      this.#holders.set(holder, held);
+      this.#holders.getOrInsert(holder, []).push({ lease: name, series: current.series });
     }
     current.renewed = renewed;
-    rows.heard(current.peer, current.renewals++, renewed, renewed);
+    current.series.add({ isLost: false, time: renewed });
   }
 }
 

@@ -11,7 +11,6 @@ import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
 import { splitDuration } from './durations.ts';
 import { LocaleNumberParser } from './numbers.ts';
 import { removeLeadingPrompt } from './prompt-line.ts';
-import type { NumberedLogLine } from './unused.ts';
 
 /** A log that can be read once, from start to end. */
 export interface TextLogSource {
@@ -21,6 +20,11 @@ export interface TextLogSource {
   readonly head: readonly string[];
   /** Yields the whole content in chunks, decompressed and with LF line endings. */
   read(mode?: DecodingMode): AsyncIterable<string>;
+}
+
+export interface NumberedLogLine {
+  readonly line: number;
+  readonly text: string;
 }
 
 interface LineReadingOptions {

@@ -2,7 +2,9 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model/cluster.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import { DAY, HOUR, MINUTE } from '../../base/util/units.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { formatDateIso } from '../../base/util/format-time.ts';
+import { DAY, HOUR, MINUTE, wallClockToUtcTimes } from '../../base/util/units.ts';
 import { DateWordTranslator, ENGLISH_MONTH_ABBREVIATIONS } from './date-words.ts';
 
 /**
@@ -11,9 +13,12 @@ import { DateWordTranslator, ENGLISH_MONTH_ABBREVIATIONS } from './date-words.ts
  */
 export const MAX_LOG_TIME_REGRESSION_MS: Ms = 1.5 * HOUR;
 
+/** Clocks change only at a multiple of this. */
+const QUARTER_HOUR: Ms = 15 * MINUTE;
+
 const MONTHS = ENGLISH_MONTH_ABBREVIATIONS.map((name) => name.toLowerCase());
 const MONTH = `(?<name>${MONTHS.join('|')})[a-z]*`;
-const TIME = String.raw`(?<hour>\d\d?):(?<minute>\d\d):(?<second>\d\d)(?:[.,:](?<fraction>\d+))?(?:\s?(?<half>[AP])(?:\.\s?)?M\b\.?)?(?:\s?(?<zone>Z\b|[+-]\d\d:?\d\d\b))?`;
+const TIME = String.raw`(?<hour>\d\d?):(?<minute>\d\d):(?<second>\d\d)(?:[.,:](?<fraction>\d+))?(?:\s?(?<half>[AP])(?:\.\s?)?M\b\.?)?(?<zone>(?:\s?(?:UTC|GMT))?\s?[+-]\d\d:?\d\d\b|[+-](?:0\d|1[0-4])\b(?![-:.]\d)|\s?(?:Z|UTC|GMT)\b)?`;
 
 /** Patterns for timestamps that include a date, with the most informative formats first. */
 const DATED_PATTERNS = [
@@ -129,6 +134,17 @@ export class LogTimestampParser {
   precision: Ms = 1;
   /** Whether the timestamps include a date. If they do not, whole days without a line go unnoticed. */
   hasDates = true;
+  /** Whether any timestamp has no offset from UTC, unless the user has said that they are in UTC. */
+  hasLocalTimes = false;
+  /** The year in which timestamps without one are taken to start, because their time zone needs it. */
+  assumedYear: number | undefined;
+  readonly #timeZone: string | undefined;
+  /** The offsets of the time zone by quarter of an hour in local time: two if that time repeats. */
+  readonly #offsets = new Map<Ms, readonly Ms[]>();
+  /** The latest timestamp in the time zone, as the log has it, and the `shift` that applied to its date. */
+  #lastLocal: { readonly at: Ms; readonly shift: Ms } | undefined;
+  /** What is added to the times in the time zone, so that they go on evenly when `shift` changes. */
+  #correction: Ms = 0;
   #format = FORMATS[0]!;
   /** The year to assume for timestamps that have none. */
   #year: number | undefined;
@@ -143,6 +159,12 @@ export class LogTimestampParser {
    */
   #collectorFormat: RegExp | undefined;
   #hasTimesAbove = false;
+
+  /** @param timeZone The zone of the timestamps that have no offset. Without it, no clock ever changes. */
+  constructor(timeZone?: string) {
+    this.#timeZone = timeZone;
+    if (timeZone !== undefined) this.#zone = 0;
+  }
 
   /**
    * Detects the timestamp format.
@@ -238,7 +260,7 @@ export class LogTimestampParser {
   /** The Unix time, in ms, that a parsed time of 0 corresponds to. NaN if the log has no year. */
   get epoch(): Ms {
     if (!this.hasDates || this.#year === undefined) return Number.NaN;
-    return -(this.#zone ?? 0) - (this.#order?.shift ?? 0);
+    return -(this.#zone ?? 0) - (this.#order?.shift ?? 0) - this.#correction;
   }
 
   #toTimestamp(fields: TimeFields): Ms {
@@ -250,7 +272,40 @@ export class LogTimestampParser {
     }
     const utcOffset = zone === undefined ? this.#zone : parseUtcOffset(zone);
     this.#zone ??= utcOffset;
-    return this.#remember(this.#toLocalTime(fields) + (this.#zone ?? 0) - (utcOffset ?? 0));
+    const local = this.#toLocalTime(fields);
+    const needsTimeZone = zone === undefined && this.#timeZone !== undefined && this.#timeZone !== 'UTC';
+    this.hasLocalTimes ||= needsTimeZone || utcOffset === undefined;
+    if (needsTimeZone && !Number.isNaN(local)) return this.#remember(this.#convertFromTimeZone(local));
+    return this.#remember(local + (this.#zone ?? 0) - (utcOffset ?? 0));
+  }
+
+  #convertFromTimeZone(local: Ms): Ms {
+    const shift = this.#order?.shift ?? 0;
+    const before = this.#lastLocal;
+    // The earlier dates had their day and month swapped, and so may have got the offset of another season.
+    if (before && before.shift !== shift)
+      this.#correction = this.#last - before.at + this.#findOffsets(before.at - shift)[0]!;
+    this.#lastLocal = { at: local, shift };
+    const times = this.#findOffsets(local - shift).map((offset) => local - offset + this.#correction);
+    // In the hour that repeats, a time that falls back has reached the second pass.
+    return times.find((at) => at > this.#last - MINUTE) ?? times.at(-1)!;
+  }
+
+  #findOffsets(local: Ms): readonly Ms[] {
+    const quarter = Math.floor(local / QUARTER_HOUR) * QUARTER_HOUR;
+    return this.#offsets.getOrInsertComputed(quarter, () => {
+      const times = quarter < Date.UTC(2001) ? undefined : wallClockToUtcTimes(this.#timeZone!, quarter);
+      if (times?.length) return times.map((at) => quarter - at);
+      const problem = times
+        ? `the log has the time ${formatDateIso(local)}, which the clocks of ${this.#timeZone} skipped`
+        : 'the times have no full date, so their offset from UTC is unknown';
+      throw new FlatlineError('invalid-value', problem, {
+        where: 'flag --time-zone',
+        fix: times
+          ? 'name the zone in which the log was written'
+          : 'remove the flag, or write the date on each line',
+      });
+    });
   }
 
   #remember(at: Ms): Ms {
@@ -282,6 +337,13 @@ export class LogTimestampParser {
     }
     // If the year is unknown, assume a leap year once the log contains 29 February.
     if (this.#year === undefined && parseMonth(fields) === 2 && Number(day) === 29) this.#leapDay = DAY;
+    if (this.#year === undefined && this.#timeZone !== undefined && this.#timeZone !== 'UTC') {
+      const { year: thisYear } = Temporal.Now.plainDateISO('UTC');
+      this.#leapDay = 0;
+      this.assumedYear =
+        at(thisYear) > Temporal.Now.instant().epochMilliseconds + DAY ? thisYear - 1 : thisYear;
+      this.#year = this.assumedYear;
+    }
     if (!Number.isFinite(this.#last)) return at(this.#year ?? 2001);
     let inferredYear = new Date(this.#last).getUTCFullYear();
     // Around New Year, lines from the end of the old year can follow the first lines of the new year.
@@ -312,7 +374,7 @@ function hasYear(fields: TimeFields | undefined): fields is TimeFields {
 }
 
 function parseUtcOffset(text: string): Ms {
-  const [, sign, hours, minutes] = /([+-])(\d\d):?(\d\d)/.exec(text) ?? [];
+  const [, sign, hours, minutes] = /([+-])(\d\d):?(\d\d)?/.exec(text) ?? [];
   return (sign === '-' ? -1 : 1) * (Number(hours ?? 0) * HOUR + Number(minutes ?? 0) * MINUTE);
 }
 

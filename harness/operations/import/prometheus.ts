@@ -1,13 +1,11 @@
 /**
  * Imports a saved response of the Prometheus `query_range` API, for a metric that is 1 while a target is up.
  */
+
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { formatDuration } from '../../base/util/format-time.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
 import type { TextLogSource } from './lines.ts';
-import { warnAboutAbsentSenders } from './outages.ts';
-import { DEFAULT_SENDER_NAME } from './rows.ts';
-import { addLostHeartbeatsBetween, type HeartbeatSendSlot, unknownIntervalError } from './schedule.ts';
+import { DEFAULT_SENDER_NAME } from './probes/prepare.ts';
 
 const MAX_RESPONSE_BYTES = 100 * 2 ** 20;
 const UP_METRIC = /(?:^|[_:])(?:up|probe_success)$/;
@@ -44,23 +42,19 @@ const prometheus: ImportFormat = {
     ),
   async read(job) {
     const allSeries = parseAllSeries(await readResponse(job.log), job);
-    if (job.peer !== undefined && allSeries.length > 1)
-      throw new FlatlineError('unsupported', 'the series labels already name the senders', {
-        where: 'flag --peer',
-        fix: 'remove --peer',
-      });
-    const step = estimateStep(allSeries) ?? 1000 * (job.interval ?? Number.NaN);
-    if (Number.isNaN(step)) throw unknownIntervalError(job.log);
+    const step = estimateStep(allSeries);
     const names = senderNames(allSeries);
-    for (const [i, series] of allSeries.entries()) addSeries(job, job.peer ?? names[i]!, series, step);
-    const interval = job.interval ?? step / 1000;
-    warnAboutAbsentSenders(job, interval);
+    for (const [i, { samples }] of allSeries.entries()) {
+      const series = job.probes.start(names[i]);
+      series.interval = step && step / 1000;
+      for (const { at, isUp } of samples) series.add({ isLost: !isUp, time: at });
+    }
     return {
-      interval,
-      sendTimes: 'unknown',
-      startAtZero: true,
-      clock: 'the Prometheus server’s clock; send times are unknown and set to the sample times',
-      method: `one attempt per step of ${formatDuration(step / 1000)}, which can hide shorter outages; 0 and missing samples are lost heartbeats`,
+      numbering: 'schedule',
+      times: { kind: 'alone' },
+      clock: 'the Prometheus server’s clock',
+      method:
+        'one attempt per step of the query, which can hide shorter outages; 0 and missing samples are lost heartbeats',
     };
   },
 };
@@ -153,18 +147,6 @@ function senderNames(allSeries: readonly Series[]): string[] {
   return allSeries.map(
     ({ labels }) => differing.flatMap((key) => labels[key] ?? []).join('/') || DEFAULT_SENDER_NAME,
   );
-}
-
-function addSeries(job: ImportJob, name: string, { samples }: Series, step: number): void {
-  const peer = job.rows.addPeer(name);
-  let last: HeartbeatSendSlot | undefined;
-  for (const { at, isUp } of samples) {
-    const slot = { seq: last ? last.seq + Math.max(1, Math.round((at - last.sent) / step)) : 0, sent: at };
-    if (last) addLostHeartbeatsBetween(job, peer, last, slot);
-    if (isUp) job.rows.heard(peer, slot.seq, at, at);
-    else job.rows.lost(peer, slot.seq, at);
-    last = slot;
-  }
 }
 
 function invalidResponseError(file: string, message: string): FlatlineError {

@@ -1,12 +1,7 @@
-import { FlatlineError } from '../../base/util/errors.ts';
-import type { ImportFormat, ImportJob } from './define.ts';
+import { type ImportFormat, type ImportJob, SIMULATED_SENDER } from './define.ts';
 import { forEachLogLine, formatMicros, type LineFieldParser } from './lines.ts';
-import { DEFAULT_SENDER_NAME } from './rows.ts';
-import { QuantileSampler } from './sample.ts';
-import { assertWithinHeartbeatLimit } from './schedule.ts';
-import { DiskBackedNumberList } from './scratch.ts';
+import { requireProbeCountWithinLimit } from './probes/collector.ts';
 
-const DEFAULT_INTERVAL_MS = 100;
 /**
  * This quantile of the round trips is the minimum delay of a heartbeat with `--conversion time-faithful`. The
  * value is a judgement call.
@@ -21,14 +16,13 @@ const rtt: ImportFormat = {
   options: ['unit', 'conversion'],
   recognize: () => false,
   async read(job) {
-    const interval = job.interval ?? DEFAULT_INTERVAL_MS;
+    const interval = job.interval ?? SIMULATED_SENDER.defaultInterval;
     const perHeartbeat = job.options.conversion === 'one-per-heartbeat';
     if (perHeartbeat) job.warn(`one-per-heartbeat: ${ONE_PER_HEARTBEAT_CAVEAT}`);
     const convert = perHeartbeat ? convertOnePerHeartbeat : convertTimeFaithful;
     return {
-      interval,
-      assumesInterval: true,
-      sendTimes: 'scheduled',
+      ...SIMULATED_SENDER,
+      keepsOrigin: true,
       clock: 'the client’s clock; delays are round trips',
       method: await convert(job, 1000 * interval),
     };
@@ -42,26 +36,22 @@ export default rtt;
  * @param interval The heartbeat interval in microseconds.
  */
 async function convertTimeFaithful(job: ImportJob, interval: number): Promise<string> {
-  const times = new DiskBackedNumberList(job.scratch);
-  const sample = new QuantileSampler();
+  const times: number[] = [];
   let total = 0;
   await eachRoundTrip(job, (time, fields) => {
     times.push(time);
-    sample.push(time);
     total += time;
-    assertWithinHeartbeatLimit(fields, total, interval);
+    requireProbeCountWithinLimit(total / interval, fields.where);
   });
-  const floor = sample.quantile(MIN_DELAY_QUANTILE);
-  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
-  let slot = 0;
+  const floor = Float64Array.from(times).sort()[Math.ceil(MIN_DELAY_QUANTILE * times.length - 1e-9) - 1] ?? 0;
+  const series = job.probes.of();
+  let seq = 0;
   let answered = 0;
-  for await (const block of times.forwards()) {
-    for (const time of block) {
-      answered += time;
-      for (; slot * interval < answered; slot++) {
-        const sent = Math.round(slot * interval);
-        job.rows.heard(peer, slot, sent, Math.max(sent + floor, answered));
-      }
+  for (const time of times) {
+    answered += time;
+    for (; seq * interval < answered; seq++) {
+      const sent = Math.round(seq * interval);
+      series.add({ isLost: false, seq, time: sent, latency: Math.max(floor, answered - sent) });
     }
   }
   return `time-faithful: a heartbeat is sent every ${formatMicros(interval)} and arrives with the next response, after at least ${formatMicros(floor)} (the 5th percentile)`;
@@ -73,11 +63,9 @@ async function convertTimeFaithful(job: ImportJob, interval: number): Promise<st
  * @param interval The heartbeat interval in microseconds.
  */
 async function convertOnePerHeartbeat(job: ImportJob, interval: number): Promise<string> {
-  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
-  let slot = 0;
-  await eachRoundTrip(job, (time) => {
-    const sent = Math.round(slot * interval);
-    job.rows.heard(peer, slot++, sent, sent + time);
+  const series = job.probes.of();
+  await eachRoundTrip(job, (latency) => {
+    series.add({ isLost: false, seq: series.count, time: Math.round(series.count * interval), latency });
   });
   return `one-per-heartbeat: each time is the delay of one heartbeat, sent every ${formatMicros(interval)}; ${ONE_PER_HEARTBEAT_CAVEAT}`;
 }
@@ -87,12 +75,9 @@ async function eachRoundTrip(
   { log, options }: ImportJob,
   each: (time: number, fields: LineFieldParser) => void,
 ): Promise<void> {
-  let empty = true;
   await forEachLogLine(log, (text, fields) => {
     const time = fields.time(text.trim(), options.unit ?? 'ms');
     if (time < 0) throw fields.error(`a round trip cannot take ${formatMicros(time)}`);
-    empty = false;
     each(time, fields);
   });
-  if (empty) throw new FlatlineError('not-enough-data', 'the log has no round trips', { where: log.file });
 }

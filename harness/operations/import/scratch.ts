@@ -1,11 +1,14 @@
-/** Lists of numbers that are kept on disk, because they do not fit in memory. */
-import { closeSync, openSync, read, rmSync, writeSync } from 'node:fs';
-import { promisify } from 'node:util';
+/** Keeps data on disk for a second pass, because a log can be read only once and may not fit in memory. */
+import { closeSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 
-const readAt = promisify(read);
+export interface ScratchExtent {
+  readonly position: number;
+  readonly length: number;
+}
 
 /** A temporary file that is unlinked as soon as it is open, so a killed process leaves nothing behind. */
-export class ScratchFile {
+export class ScratchFile implements Disposable {
   readonly #path: string;
   #file: number | undefined;
   #end = 0;
@@ -15,86 +18,58 @@ export class ScratchFile {
     this.#path = path;
   }
 
-  /** Appends the numbers to the file, and returns the byte position from which to read them back. */
-  append(numbers: Float64Array): number {
+  append(bytes: Uint8Array): ScratchExtent {
     if (this.#file === undefined) {
       this.#file = openSync(this.#path, 'w+');
       rmSync(this.#path);
     }
-    const position = this.#end;
-    const bytes = asBuffer(numbers);
-    for (let written = 0; written < bytes.length;) {
-      written += writeSync(this.#file, bytes, written, bytes.length - written, position + written);
-    }
+    writeFileSync(this.#file, bytes);
     this.#end += bytes.length;
-    return position;
+    return { position: this.#end - bytes.length, length: bytes.length };
   }
 
-  async read(position: number, into: Float64Array): Promise<void> {
-    const bytes = asBuffer(into);
-    for (let done = 0; done < bytes.length;) {
-      const { bytesRead } = await readAt(this.#file!, bytes, done, bytes.length - done, position + done);
-      if (bytesRead === 0) throw new RangeError('read past the end of the scratch file');
-      done += bytesRead;
-    }
+  read({ position, length }: ScratchExtent): ArrayBuffer {
+    const bytes = new Uint8Array(length);
+    if (readSync(this.#file!, bytes, { position }) < length)
+      throw new RangeError('the scratch file is too short');
+    return bytes.buffer;
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     if (this.#file !== undefined) closeSync(this.#file);
-    this.#file = undefined;
   }
 }
 
-function asBuffer({ buffer, byteOffset, byteLength }: Float64Array): Buffer {
-  return Buffer.from(buffer, byteOffset, byteLength);
-}
+const BLOCK_CHARACTERS = 2 ** 20;
 
-const NUMBERS_PER_BLOCK = 65_536;
-
-/** An append-only list of numbers that spills to disk. Only its last block is kept in memory. */
-export class DiskBackedNumberList {
+/** An append-only list of records that spills to disk. Records must be JSON-serializable. */
+export class DiskBackedRecordList<T> {
   readonly #scratch: ScratchFile;
-  readonly #block = new Float64Array(NUMBERS_PER_BLOCK);
-  readonly #positions: number[] = [];
-  #filled = 0;
+  readonly #blocks: ScratchExtent[] = [];
+  #pending: string[] = [];
+  #characters = 0;
 
   constructor(scratch: ScratchFile) {
     this.#scratch = scratch;
   }
 
-  get length(): number {
-    return NUMBERS_PER_BLOCK * this.#positions.length + this.#filled;
+  push(record: T): void {
+    const json = JSON.stringify(record);
+    this.#pending.push(json);
+    this.#characters += json.length;
+    if (this.#characters < BLOCK_CHARACTERS) return;
+    this.#blocks.push(this.#scratch.append(Buffer.from(`[${this.#pending.join(',')}]`)));
+    this.#pending = [];
+    this.#characters = 0;
   }
 
-  push(value: number): void {
-    this.#block[this.#filled++] = value;
-    if (this.#filled < NUMBERS_PER_BLOCK) return;
-    this.#positions.push(this.#scratch.append(this.#block));
-    this.#filled = 0;
-  }
-
-  /**
-   * Yields all numbers in blocks, from first to last. A block is valid only until the next block is
-   * requested.
-   */
-  async *forwards(): AsyncGenerator<Float64Array> {
-    const buffer = new Float64Array(NUMBERS_PER_BLOCK);
-    for (const position of this.#positions) {
-      await this.#scratch.read(position, buffer);
-      yield buffer;
+  /** Calls `each` with all records, in the order in which they were pushed. */
+  async forEach(each: (record: T) => void): Promise<void> {
+    for (const block of this.#blocks) {
+      for (const record of JSON.parse(Buffer.from(this.#scratch.read(block)).toString())) each(record);
+      // A signal handler runs only between two turns of the event loop.
+      await setImmediate();
     }
-    yield this.#block.subarray(0, this.#filled);
-  }
-
-  /**
-   * Yields the blocks from last to first. Within a block, numbers keep the order in which they were pushed.
-   */
-  async *backwards(): AsyncGenerator<Float64Array> {
-    const buffer = new Float64Array(NUMBERS_PER_BLOCK);
-    yield this.#block.subarray(0, this.#filled);
-    for (const position of this.#positions.toReversed()) {
-      await this.#scratch.read(position, buffer);
-      yield buffer;
-    }
+    for (const json of this.#pending) each(JSON.parse(json));
   }
 }

@@ -5,31 +5,29 @@
 import { rejectOrWarnUnparsedLines, type UnparsedLine } from '../../base/unread.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
 import { containsFailureWord, EMPTY_CELL_REGEX, parseCellNumber } from './cell-values.ts';
-import { isMeasurementColumnName } from './column-names.ts';
-import { ZeroRunOutageDetector } from './zero-runs.ts';
+import type { NumberedLogLine } from './lines.ts';
+import { isMeasurementColumnName } from './names.ts';
 
 /**
  * A column with more distinct values than this is not treated as a possible status. The value is a judgement
  * call.
  */
 const MAX_STATUS_VALUES = 8;
+/** A gauge comes close to 0 if its smallest value is below its largest divided by this. A judgement call. */
+const MAX_GAUGE_RANGE = 100;
 const MAX_KEPT_LINES = 5;
 const MAX_SHAPES = 1000;
 const DATE = /^(?:\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})$/;
 
-export interface NumberedLogLine {
-  readonly line: number;
-  readonly text: string;
-}
-
 export class UnusedInputTracker {
-  /** The hint that tells the user how to resolve the unused input in this format, for example with a flag. */
-  resolutionHint: string | undefined;
+  /** Tells the user how to resolve the unused input in this format, for example with a flag. */
+  describeFix: (unclearColumns: readonly string[], hasUnknownStatus: boolean) => string | undefined = () =>
+    undefined;
   readonly #file: string;
   readonly #lines: UnparsedLine[] = [];
   readonly #counts = { decisive: 0, other: 0 };
-  readonly #columns = new Map<number, UnusedColumn>();
-  readonly #omittedColumns = new Set<number>();
+  readonly #columns = new Map<string, UnusedColumn>();
+  readonly #omittedColumns = new Set<string>();
   readonly #notices: string[] = [];
   readonly #words: UnusedColumn[] = [];
   readonly #unclearColumns = new Set<string>();
@@ -58,9 +56,8 @@ export class UnusedInputTracker {
   }
 
   /** Records an unused cell of a row that counted as a heartbeat. */
-  addCell(column: number, name: string, cell: string, sender: string, source: NumberedLogLine): void {
-    const unusedColumn = this.#columns.get(column) ?? new UnusedColumn(name || `column ${column + 1}`);
-    this.#columns.set(column, unusedColumn);
+  addCell(name: string, cell: string, sender: string, source: NumberedLogLine): void {
+    const unusedColumn = this.#columns.getOrInsertComputed(name, () => new UnusedColumn(name));
     // All dates are treated as one value. A date column has few distinct values, like a status, but none of
     // them marks a failure.
     unusedColumn.add(DATE.test(cell) ? 'date' : cell, sender, source);
@@ -72,8 +69,8 @@ export class UnusedInputTracker {
   }
 
   /** Keeps a column out of the list of ignored columns. Its cells are still checked for signs of failure. */
-  omitFromIgnored(column: number): void {
-    this.#omittedColumns.add(column);
+  omitFromIgnored(name: string): void {
+    this.#omittedColumns.add(name);
   }
 
   /** Records an unused word with digits, such as an HTTP status, from a line that counted as a heartbeat. */
@@ -94,30 +91,32 @@ export class UnusedInputTracker {
    * @throws `unread-input` if unused input may mark a lost heartbeat and `isAccepted` is false.
    */
   account(isAccepted: boolean): string | undefined {
+    const hasUnknownStatus = this.#unclearColumns.size > 0;
     for (const { first, count } of this.#shapes.exceptions()) this.addLine(first, true, count);
     for (const { first, count } of this.#words.flatMap((word) => word.suspects()))
       this.addLine(first, true, count);
-    for (const column of this.#columns.values()) {
+    for (const [name, column] of this.#columns) {
       const suspects = column.suspects();
-      if (suspects.length > 0) this.#unclearColumns.add(column.name);
+      if (suspects.length > 0) this.#unclearColumns.add(name);
       for (const { first, count } of suspects) this.addLine(first, true, count);
     }
     const unclear = [...this.#unclearColumns].map((name) => `"${name}"`);
     const place = unclear.length > 0 ? `values in ${formatTruncatedList(unclear)}` : 'lines';
+    const settle = this.describeFix([...this.#unclearColumns], hasUnknownStatus);
     const lineWarning = rejectOrWarnUnparsedLines(
       {
         description:
           this.#counts.decisive > 0 ? `${place} that may mark lost heartbeats` : 'lines without a heartbeat',
         lines: this.#lines.toSorted((a, b) => a.line - b.line),
         counts: this.#counts,
-        ...(this.resolutionHint !== undefined && { settle: this.resolutionHint }),
+        ...(settle !== undefined && { settle }),
         accept: 'add --ignore-unread to import the file without this information',
       },
       isAccepted,
     );
     const ignored = [...this.#columns]
       .filter(([column, { isFilled }]) => isFilled && !this.#omittedColumns.has(column))
-      .map(([, { name }]) => name);
+      .map(([name]) => name);
     const columnWarning = ignored.length > 0 ? `ignored columns: ${formatTruncatedList(ignored)}` : undefined;
     return (
       [...this.#notices, columnWarning, lineWarning].filter((text) => text !== undefined).join('; ') ||
@@ -144,7 +143,6 @@ interface Occurrences {
 /** Counts the occurrences of each value, up to a limit on distinct values. */
 class Tally {
   total = 0;
-  isOverflowing = false;
   readonly values = new Map<string, Occurrences>();
   readonly #limit: number;
 
@@ -156,20 +154,12 @@ class Tally {
     this.total++;
     const occurrences = this.values.get(value);
     if (occurrences) occurrences.count++;
-    else if (this.values.size < this.#limit) this.values.set(value, { first: source, count: 1 });
-    else this.isOverflowing = true;
+    else if (this.values.size <= this.#limit) this.values.set(value, { first: source, count: 1 });
   }
 
-  /**
-   * Whether the column has a few values that repeat, as a status does. Ids and measurements rarely repeat.
-   */
+  /** Whether there are a few values that repeat, as those of a status do. Ids and measurements rarely repeat. */
   get hasFewValues(): boolean {
-    return (
-      !this.isOverflowing &&
-      this.values.size > 1 &&
-      this.values.size <= Math.max(2, this.total / 2) &&
-      this.total > 2
-    );
+    return this.total > 2 && this.values.size <= Math.min(this.#limit, Math.max(2, this.total / 2));
   }
 
   /** Returns the occurrences of every value except the most common. */
@@ -179,80 +169,64 @@ class Tally {
 }
 
 class UnusedColumn {
-  readonly name: string;
-  isFilled = false;
   readonly #isMeasurement: boolean;
   readonly #values = new Tally(MAX_STATUS_VALUES);
-  /**
-   * Counts the cells by kind: a positive, negative or zero number, a single word, or a message. Messages that
-   * differ only in numbers and ids are the same kind.
-   */
+  /** Counts the cells by kind: a number with its sign, a single word, or the shape of a message. */
   readonly #kinds = new Tally(MAX_STATUS_VALUES);
-  readonly #zeroRuns = new ZeroRunOutageDetector<NumberedLogLine>();
+  /** Counts the cells that are `empty`, and those that report a `failure`. */
+  readonly #marks = new Tally(Number.POSITIVE_INFINITY);
   readonly #firstBySender = new Map<string, string>();
-  /** Whether the column is constant for each sender, like a region label. */
+  /** Whether the column is constant for each sender, like a region. */
   #isLabel = true;
   #hasOnlyNumbers = true;
   #hasFractions = false;
-  #failures: Occurrences | undefined;
-  #emptyCells: Occurrences | undefined;
+  #minPositive = Number.POSITIVE_INFINITY;
+  #max = 0;
 
   constructor(name: string) {
-    this.name = name;
     this.#isMeasurement = isMeasurementColumnName(name);
+  }
+
+  get isFilled(): boolean {
+    return this.#values.total > 0;
   }
 
   add(cell: string, sender: string, source: NumberedLogLine): void {
     if (EMPTY_CELL_REGEX.test(cell)) {
-      this.#emptyCells ??= { first: source, count: 0 };
-      this.#emptyCells.count++;
+      this.#marks.add('empty', source);
       return;
     }
-    this.isFilled = true;
-    if (!this.#firstBySender.has(sender)) this.#firstBySender.set(sender, cell);
-    this.#isLabel &&= this.#firstBySender.get(sender) === cell;
+    if (this.#firstBySender.getOrInsert(sender, cell) !== cell) this.#isLabel = false;
     this.#values.add(cell, source);
     const value = parseCellNumber(cell);
-    if (!Number.isNaN(value)) {
-      this.#zeroRuns.add(value, sender, source);
-      this.#hasFractions ||= !Number.isInteger(value);
-      this.#kinds.add(value > 0 ? 'positive' : value < 0 ? 'negative' : 'zero', source);
+    if (Number.isNaN(value)) {
+      this.#hasOnlyNumbers = false;
+      this.#kinds.add(cell.includes(' ') ? `text ${toMessageShape(cell)}` : 'word', source);
+      if (containsFailureWord(cell)) this.#marks.add('failure', source);
       return;
     }
-    this.#hasOnlyNumbers = false;
-    this.#kinds.add(cell.includes(' ') ? `text ${toMessageShape(cell)}` : 'word', source);
-    if (!containsFailureWord(cell)) return;
-    this.#failures ??= { first: source, count: 0 };
-    this.#failures.count++;
+    this.#kinds.add(String(Math.sign(value)), source);
+    this.#hasFractions ||= !Number.isInteger(value);
+    this.#max = Math.max(this.#max, value);
+    if (value > 0) this.#minPositive = Math.min(this.#minPositive, value);
   }
 
   /** Returns the rows that differ from the rest in a way that may indicate a failure. */
   suspects(): Occurrences[] {
-    if (!this.isFilled) return [];
-    if (this.#failures) return [this.#failures];
-    if (this.#emptyCells)
-      return this.#emptyCells.count > this.#values.total
-        ? [...this.#values.values.values()]
-        : [this.#emptyCells];
-    const isFlag =
-      this.#hasOnlyNumbers && [...this.#values.values.keys()].every((cell) => parseCellNumber(cell) <= 1);
-    if (this.#isLabel && !(isFlag && !this.#isMeasurement)) return [];
-    if (this.#hasOnlyNumbers && this.#isMeasurement) {
-      const zeroRuns = this.#zeroRuns.suspects;
-      return zeroRuns ? [zeroRuns] : this.#negatives();
-    }
-    if (this.#values.hasFewValues && !this.#hasFractions) return this.#values.exceptions();
+    const values = this.#values;
+    const { empty, failure } = Object.fromEntries(this.#marks.values);
+    if (failure || !this.isFilled) return failure ? [failure] : [];
+    if (empty) return empty.count > values.total ? [...values.values.values()] : [empty];
+    const isMeasured = this.#hasOnlyNumbers && (this.#isMeasurement || this.#hasFractions);
+    const isFlag = this.#hasOnlyNumbers && !isMeasured && this.#max <= 1;
+    if (this.#isLabel && !isFlag) return [];
+    if (values.hasFewValues && !isMeasured) return values.exceptions();
     if (!this.#hasOnlyNumbers) return this.#kinds.hasFewValues ? this.#kinds.exceptions() : [];
-    // One zero per sender does not suggest a failure, because an id or a counter starts at 0.
-    const zeros = this.#kinds.values.get('zero');
-    const hasZeros =
-      zeros !== undefined && zeros.count > this.#firstBySender.size && zeros.count < this.#kinds.total;
-    return hasZeros && !this.#zeroRuns.isGauge ? [zeros] : this.#negatives();
-  }
-
-  /** Returns the rows with negative numbers if they are rare, because -1 then probably means "no value". */
-  #negatives(): Occurrences[] {
-    const negatives = this.#kinds.values.get('negative');
-    return negatives && negatives.count < this.#kinds.total / 4 ? [negatives] : [];
+    // Probes write 0 or -1 for "no value". A gauge comes close to its zeros, and a counter has one per sender.
+    const zeros = this.#kinds.values.get('0');
+    const isFarFromZero = this.#minPositive > Math.max(1, this.#max / MAX_GAUGE_RANGE) && this.#max > 0;
+    if (zeros && zeros.count > this.#firstBySender.size && isFarFromZero) return [zeros];
+    const negatives = this.#kinds.values.get('-1');
+    return negatives && negatives.count < values.total / 4 ? [negatives] : [];
   }
 }

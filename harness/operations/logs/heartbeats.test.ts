@@ -71,12 +71,15 @@ test('what grep left out is no silence', async () => {
   expect(imported.silences[0]!.length).toBe(10_000);
 });
 
-test('clocks that change in spring and autumn are no silence', async () => {
+test('clocks that change in spring and autumn are no silence in their time zone', async () => {
   const line = (time: string): string => `${time} INFO: no action. I am (pg-1), the leader with the lock\n`;
   const spring = ['2026-03-29 01:59:40', '2026-03-29 01:59:50', '2026-03-29 03:00:00', '2026-03-29 03:00:10'];
   const autumn = ['2026-10-25 02:59:40', '2026-10-25 02:59:50', '2026-10-25 02:00:00', '2026-10-25 02:00:10'];
   for (const times of [spring, autumn]) {
-    const { trial } = await importLines(times.map(line).join(''));
+    const { trial } = await importLogText(times.map(line).join(''), {
+      formats: heartbeatLogImportFormats,
+      timeZone: 'Europe/Berlin',
+    });
     expect(Array.from(trial.observations[0]!.heard.at)).toEqual([0, 10_000, 20_000, 30_000]);
   }
 });

@@ -4,20 +4,17 @@
 import type { Ms } from '../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { HOUR, MINUTE } from '../../base/util/units.ts';
+import { MINUTE } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import type { ImportFormat } from '../import/define.ts';
-import type { HeartbeatRowCollector, LogConversionMetadata } from '../import/rows.ts';
-import { inferNominalInterval } from '../import/schedule.ts';
-import { readSystemLog } from './read.ts';
+import type { ImportFormat, LogCalendar, LogDescription } from '../import/define.ts';
+import type { ProbeCollector, ProbeSeries } from '../import/probes/collector.ts';
+import { type LinePosition, readSystemLog } from './read.ts';
 
 interface Sender {
-  readonly row: number;
-  count: number;
-  last: Ms;
-  /** The offset that is added to the sender's timestamps to undo daylight saving time changes. */
-  shift: Ms;
+  readonly series: ProbeSeries;
+  readonly last: Ms;
+  readonly file: string;
 }
 
 /**
@@ -26,17 +23,17 @@ interface Sender {
  */
 const MAX_HEARTBEAT_INTERVAL_MS: Ms = 2 * MINUTE;
 
-/**
- * Collects the heartbeats that a log mentions for a trace, and numbers them consecutively for each process.
- */
+/** Collects the heartbeats that a log mentions as probes. */
 export class LogHeartbeatCollector {
   count = 0;
-  readonly #rows: HeartbeatRowCollector;
+  readonly #probes: ProbeCollector;
   readonly #senders = new Map<string, Sender>();
+  /** The gaps that are short enough for consecutive heartbeats, less those that are not. */
+  #shortGapBalance = 0;
   #isNewProcess = false;
 
-  constructor(rows: HeartbeatRowCollector) {
-    this.#rows = rows;
+  constructor(probes: ProbeCollector) {
+    this.#probes = probes;
   }
 
   /**
@@ -44,8 +41,7 @@ export class LogHeartbeatCollector {
    * a heartbeat only when a node takes over, such as when it acquires a lease.
    */
   get areComplete(): boolean {
-    const { medianGap } = this.#rows;
-    return medianGap > 0 && medianGap <= 1000 * MAX_HEARTBEAT_INTERVAL_MS;
+    return this.#shortGapBalance >= 0 && this.count > this.#probes.series.length;
   }
 
   started(): void {
@@ -60,46 +56,30 @@ export class LogHeartbeatCollector {
     this.#senders.clear();
   }
 
-  heard(peer: string, at: Ms): void {
-    const previous = this.#senders.get(peer);
-    const shift = previous ? previous.shift + daylightSavingOffset(previous.last, at + previous.shift) : 0;
-    const time = Math.max(at + shift, previous?.last ?? Number.NEGATIVE_INFINITY);
-    // A restarted process is recorded as a new sender, so that its downtime does not count as a gap.
-    const sender =
-      previous && !this.#isNewProcess
-        ? previous
-        : { row: this.#rows.addPeer(peer), count: 0, last: 0, shift };
+  heard(peer: string, at: Ms, { file, line }: LinePosition): void {
+    // A restarted process gets a new series, so that its downtime does not count as a gap.
+    const previous = this.#isNewProcess ? undefined : this.#senders.get(peer);
+    // The logs of two nodes overlap in time, whereas a rotated log continues the one before.
+    const isOtherNode = previous !== undefined && previous.file !== file && at < previous.last;
+    const series =
+      previous && !isOtherNode ? previous.series : this.#probes.start(peer, isOtherNode ? file : undefined);
+    if (series === previous?.series) {
+      const gap = at - previous.last;
+      this.#shortGapBalance += gap > 0 && gap <= MAX_HEARTBEAT_INTERVAL_MS ? 1 : -1;
+    }
+    series.add({ isLost: false, time: 1000 * at, line });
+    this.#senders.set(peer, { series, last: at, file });
     this.#isNewProcess = false;
-    this.#senders.set(peer, sender);
-    this.#rows.heard(sender.row, sender.count++, 1000 * time, 1000 * time);
-    Object.assign(sender, { last: time, shift });
     this.count++;
   }
 }
 
-/**
- * Returns the offset that undoes a daylight saving time change between two timestamps, or 0. A log in local
- * time skips an hour in spring and repeats an hour in autumn, in both cases on the full hour.
- */
-function daylightSavingOffset(last: Ms, at: Ms): Ms {
-  const hours = (at - last) / HOUR;
-  const isFullHour = at % HOUR < 2 * MINUTE && last % HOUR > HOUR - 2 * MINUTE;
-  if (isFullHour && hours > 1 && hours < 1 + 4 / 60) return -HOUR;
-  return isFullHour && hours < 0 && hours > -1 ? HOUR : 0;
-}
-
-/** Returns the trace metadata that describes how the heartbeats were converted from a system's log. */
-export function describeLogConversion(
-  { title, log }: System,
-  interval: Ms,
-  epoch: Ms,
-): LogConversionMetadata {
+export function describeHeartbeatLog({ title, log }: System, calendar: LogCalendar): LogDescription {
   return {
-    interval,
-    sendTimes: 'unknown',
-    startAtZero: true,
-    epoch,
-    clock: 'the clock of each log; send times are unknown, so log timestamps are used',
+    numbering: 'arrivals',
+    times: { kind: 'alone' },
+    calendar,
+    clock: 'the clock of each log',
     method: `heartbeat lines logged by ${title}, one per ${log!.heartbeats}, numbered consecutively, assuming no loss`,
   };
 }
@@ -118,18 +98,14 @@ export const heartbeatLogImportFormats: Readonly<Record<string, ImportFormat>> =
           options: [],
           recognize: (head) => head.some(hasHeartbeat),
           async read(job) {
-            if (job.peer !== undefined)
-              throw new FlatlineError('unsupported', 'this log already names its senders', {
-                where: 'flag --peer',
-                fix: 'remove --peer',
-              });
-            const heartbeats = new LogHeartbeatCollector(job.rows);
+            const heartbeats = new LogHeartbeatCollector(job.probes);
             const singleLog = async function* () {
               yield job.log;
             };
-            const { epoch, unread } = await readSystemLog(system, singleLog(), {
+            const { calendar, unread } = await readSystemLog(system, singleLog(), {
               heartbeats,
               ignoreUnread: job.ignoreUnread,
+              timeZone: job.timeZone,
             });
             if (unread !== undefined) job.warn(unread);
             if (job.interval === undefined && !heartbeats.areComplete)
@@ -137,7 +113,7 @@ export const heartbeatLogImportFormats: Readonly<Record<string, ImportFormat>> =
                 where: job.log.file,
                 fix: `analyze its suspicions instead: flatline tune ${quoteShellArgument(job.log.file)} --system ${name}`,
               });
-            return describeLogConversion(system, inferNominalInterval(job), epoch);
+            return describeHeartbeatLog(system, calendar);
           },
         },
       ],

@@ -1,6 +1,7 @@
 /**
  * Reads a system's log, and extracts its suspicions of peers, the node's own slow periods and any heartbeats.
  */
+
 import type { Ms } from '../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { sum } from '../../base/stats/arrays.ts';
@@ -11,10 +12,11 @@ import { systems } from '../../catalogue/systems/index.ts';
 import type { LoggedPeer, SystemLogEvent, SystemLogParser } from '../../catalogue/systems/logs/events.ts';
 import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import { detectSystemsInText, stripVariantFromName } from '../../catalogue/systems/settings/systems-in.ts';
-import { flattenJsonLogExport } from '../import/json-records.ts';
+import type { LogCalendar } from '../import/define.ts';
 import { forEachLogLine, type LineFieldParser, type TextLogSource } from '../import/lines.ts';
 import { LogTimestampParser, MAX_LOG_TIME_REGRESSION_MS } from '../import/log-clock.ts';
 import { type TimeoutUpperBound, tightenTimeoutBound } from './bounds.ts';
+import { flattenJsonLogExport } from './json-records.ts';
 import { type LogRecognitionLevel, UnrecognizedLineTracker } from './leftovers.ts';
 
 /** Everything that `readSystemLog` extracts from a system's log. */
@@ -45,8 +47,7 @@ export interface ParsedSystemLog {
    * and is missing from all times.
    */
   readonly hasDates: boolean;
-  /** The start of the log's clock, in milliseconds since 1970. NaN if the timestamps have no year. */
-  readonly epoch: Ms;
+  readonly calendar: LogCalendar;
 }
 
 /** A suspicion, a recovery or a late heartbeat of a peer, timed from the first line of the log. */
@@ -56,12 +57,17 @@ export type TimedPeerEvent = Extract<SystemLogEvent, { state: 'suspect' | 'trust
 /** A log entry in which the node reports that it was slow itself, timed from the first line of the log. */
 export type SlowNodeEvent = Omit<Extract<SystemLogEvent, { state: 'slow' }>, 'state'> & { readonly at: Ms };
 
+export interface LinePosition {
+  readonly file: string;
+  readonly line: number;
+}
+
 /** Receives the heartbeats found in a log. Times are milliseconds since 1970, in the log's time zone. */
 interface HeartbeatSink {
   readonly count: number;
   /** Whether the log has a line for each heartbeat. */
   readonly areComplete: boolean;
-  heard(peer: string, at: Ms): void;
+  heard(peer: string, at: Ms, position: LinePosition): void;
   /** Signals that the next heartbeat is the first from a new process. */
   started(): void;
   /** Signals that lines are missing at this point of the log. */
@@ -72,6 +78,8 @@ interface ReadOptions {
   readonly heartbeats?: HeartbeatSink;
   /** Return a result even if unrecognised lines could change it. */
   readonly ignoreUnread?: boolean | undefined;
+  /** The zone of the timestamps that have no offset. */
+  readonly timeZone?: string | undefined;
 }
 
 /**
@@ -104,11 +112,11 @@ const MAX_OVERDUE_DELAY_MS: Ms = 1000;
 export async function readSystemLog(
   system: System,
   logs: AsyncIterable<TextLogSource>,
-  { heartbeats, ignoreUnread = false }: ReadOptions = {},
+  { heartbeats, ignoreUnread = false, timeZone }: ReadOptions = {},
 ): Promise<ParsedSystemLog> {
   const parser = system.log;
   if (!parser) throw await unsupportedLogError(system, logs);
-  const clock = new LogTimestampParser();
+  const clock = new LogTimestampParser(timeZone);
   const events: TimedPeerEvent[] = [];
   const slow: SlowNodeEvent[] = [];
   const inForce: Record<string, number> = {};
@@ -167,7 +175,8 @@ export async function readSystemLog(
       if (event.state === 'named') {
         const { state: _, ...loggedPeer } = event;
         named = loggedPeer;
-      } else if (event.state === 'heartbeat') heartbeats?.heard(peer, last);
+      } else if (event.state === 'heartbeat')
+        heartbeats?.heard(peer, last, { file: log.file, line: fields.line });
       else if (event.state === 'started') heartbeats?.started();
       else {
         // A timestamp in whole seconds can be up to 999 ms early, so a recovery gets the latest possible
@@ -222,7 +231,6 @@ export async function readSystemLog(
   const unread = rejectOrWarnUnparsedLines({ ...unused, settle }, ignoreUnread);
   const acceptsUnreadLines = ignoreUnread && unread !== undefined;
   if (isEmpty && !(acceptsUnreadLines && hasTimes)) throw noSuspicionsError(files, heads, system);
-  const { hasDates, epoch } = clock;
   events.sort((a, b) => a.at - b.at);
   const length = Math.max(last - first, events.at(-1)?.at ?? 0);
   return {
@@ -236,8 +244,8 @@ export async function readSystemLog(
     bounds,
     firstSuspicion,
     unread,
-    hasDates,
-    epoch,
+    hasDates: clock.hasDates,
+    calendar: clock,
   };
 }
 

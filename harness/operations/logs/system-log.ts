@@ -1,4 +1,5 @@
 /** Reads a system's own logs for `tune`, as an alternative to a trace. */
+
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { Ms } from '../../base/model/cluster.ts';
@@ -16,16 +17,18 @@ import {
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { LOG_ANALYSIS_SCHEMA, type LogAnalysisResult } from '../../judge/tuning/result.ts';
 import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
+import type { LogOptions } from '../import/define.ts';
 import { createLogReadStream, openTextLog } from '../import/lines.ts';
-import { HeartbeatRowCollector, writeImportedTrace } from '../import/rows.ts';
-import { inferNominalInterval } from '../import/schedule.ts';
+import { ProbeCollector } from '../import/probes/collector.ts';
+import { writeProbesAsTrace } from '../import/probes/index.ts';
 import { ScratchFile } from '../import/scratch.ts';
+import { UnusedInputTracker } from '../import/unused.ts';
 import { analyzeLoggedSuspicions } from './analysis.ts';
 import { inferEffectiveTimeout } from './bounds.ts';
-import { describeLogConversion, LogHeartbeatCollector } from './heartbeats.ts';
+import { describeHeartbeatLog, LogHeartbeatCollector } from './heartbeats.ts';
 import { detectSystemsInLog, type ParsedSystemLog, readSystemLog } from './read.ts';
 
-export interface ReadSystemLogsOptions {
+export interface ReadSystemLogsOptions extends Pick<LogOptions, 'timeZone' | 'longGaps'> {
   /**
    * The log files, optionally gzipped. They must all come from one node, unless they have a line for every
    * heartbeat.
@@ -38,6 +41,7 @@ export interface ReadSystemLogsOptions {
   readonly signal: AbortSignal;
   /** The path at which to write a trace if the logs contain a line for every heartbeat. */
   readonly out: string;
+  readonly warn?: (text: string) => void;
 }
 
 /** Extracts the history of suspicions from the logs. If they record every heartbeat, also writes a trace. */
@@ -48,34 +52,36 @@ export async function analyzeSystemLogs({
   reading,
   signal,
   out,
+  timeZone,
+  longGaps,
+  warn = () => undefined,
 }: ReadSystemLogsOptions) {
   const current = await loadSystemWithCurrentValues(systemSpec, settings, { reading });
   const open = async function* () {
     for (const path of logs) yield await openTextLog(createLogReadStream(path), path, signal);
   };
   ensureFolder(dirname(out));
-  const scratch = new ScratchFile(`${out}.scratch`);
-  try {
-    const rows = new HeartbeatRowCollector(scratch);
-    const heartbeats = new LogHeartbeatCollector(rows);
-    const log = await readSystemLog(current.system, open(), {
-      heartbeats,
-      ignoreUnread: reading?.ignoreUnread,
-    });
-    const history = buildHistory(log, logs, current);
-    if (!heartbeats.areComplete) return { history };
-    const file = logs.map((path) => basename(path)).join(', ');
-    const interval = inferNominalInterval({ interval: undefined, rows, log: { file }, options: {} });
-    const conversion = describeLogConversion(current.system, interval, log.epoch);
-    const { sendTimes, clock, method } = conversion;
-    const about = { name: file, interval, sendTimes, clock, origin: `${file}: ${method}` };
-    await writeImportedTrace(out, about, { file, rows, conversion }, signal);
-    const senders = new Set(rows.peers.map(({ link }) => link.from)).size;
-    const system = appendLoggedSettings(systemSpec, current, history, interval);
-    return { history, recording: { path: out, heard: heartbeats.count, senders, system } };
-  } finally {
-    scratch.close();
-  }
+  using scratch = new ScratchFile(`${out}.scratch`);
+  const probes = new ProbeCollector(scratch);
+  const heartbeats = new LogHeartbeatCollector(probes);
+  const log = await readSystemLog(current.system, open(), {
+    heartbeats,
+    ignoreUnread: reading?.ignoreUnread,
+    timeZone,
+  });
+  const history = buildHistory(log, logs, current);
+  if (!heartbeats.areComplete) return { history };
+  const file = logs.map((path) => basename(path)).join(', ');
+  const job = { file, probes, unused: new UnusedInputTracker(file), timeZone, longGaps, warn };
+  const description = describeHeartbeatLog(current.system, log.calendar);
+  const { about, heard, links } = await writeProbesAsTrace(
+    job,
+    description,
+    { path: out, name: file, origin: file },
+    signal,
+  );
+  const system = appendLoggedSettings(systemSpec, current, history, about.interval);
+  return { history, recording: { path: out, heard, senders: links, system } };
 }
 
 /**

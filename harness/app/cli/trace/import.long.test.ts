@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
-import type { ImportSummary } from '../../../operations/import/index.ts';
+import type { ImportSummary } from '../../../operations/import/probes/index.ts';
 import { readTrace } from '../../../trace/read.ts';
 
 const CSV = 'seq,sent_ms,arrived_ms\n0,0,10\n1,100,\n2,200,260\n';
@@ -26,7 +26,7 @@ longest gaps (a timeout shorter than a gap would cause a false positive):
   250ms  10ms after the start
 network delays: measured
 clock: shared by sender and observer
-source: office.csv, imported as csv: send and arrival times as recorded`);
+source: office.csv, imported as csv: send and arrival times as recorded, missing sequence numbers are lost heartbeats`);
     expect(readdirSync(cwd).sort()).toEqual(['office.csv', 'office.fltrace']);
     expect(readTrace(join(cwd, 'office.fltrace')).about.name).toBe('office');
   });
@@ -55,6 +55,33 @@ source: office.csv, imported as csv: send and arrival times as recorded`);
     });
     const { stdout } = await flatline(['trace', 'import', 'x.csv'], { cwd });
     expect(stdout).toMatch(/a false positive\):\n {2}30s {4}2026-12-01 08:00:03 UTC, a\n[^ ]/);
+  });
+
+  test('a jump of local times is a gap, unless --time-zone explains it', async () => {
+    const times = ['01:59:40', '01:59:50', '03:00:00', '03:00:10'];
+    const cwd = folderWith({
+      'x.csv': `time,host\n${times.map((time) => `2026-03-29 ${time},a\n`).join('')}`,
+    });
+    const run = (...flags) => flatline(['trace', 'import', 'x.csv', '--force', ...flags], { cwd });
+    const refused = await run();
+    expect(refused.exitCode).toBe(64);
+    expect(refused.stderr).toMatch(/fix: .*--long-gaps outages.*--time-zone/);
+    expect((await run('--long-gaps', 'outages')).stdout).toMatch(/false positive\):\n {2}1h /);
+    expect((await run('--time-zone', 'Europe/Berlin')).stdout).toContain('longest gap: 10s;');
+  });
+
+  test('lists the breaks that it leaves out', async () => {
+    const rows = [
+      '01T08:00:00Z,up',
+      '01T08:00:10Z,down',
+      '01T08:00:20Z,up',
+      '06T08:00:20Z,up',
+      '06T08:00:30Z,up',
+    ];
+    const cwd = folderWith({ 'x.csv': `time,status\n${rows.map((row) => `2026-12-${row}\n`).join('')}` });
+    const { stdout } = await flatline(['trace', 'import', 'x.csv'], { cwd });
+    expect(stdout).toContain('4 heartbeats received, 1 lost, on 1 link in 30s\n');
+    expect(stdout).toMatch(/\nbreaks, .*--long-gaps outages\):\n {2}120h {3}2026-12-01 08:00:20 UTC\n/);
   });
 
   test('reads standard input with all options of a format, and prints JSON', async () => {
@@ -115,7 +142,7 @@ source: office.csv, imported as csv: send and arrival times as recorded`);
       'times that go backwards',
       `${CSV}3,150,310\n`,
       [],
-      /^error: sent_ms: heartbeat 3 .*\n {2}3,150,310\n {2}at: x\.csv:5\n {2}fix: /m,
+      /^error: heartbeat 3 .*\n {2}at: x\.csv:5\n {2}fix: /m,
     ],
     [
       'a format that is not known',

@@ -62,3 +62,17 @@ test('settings with which the log would be another one are not in force', async 
   expect(exitCode).toBe(64);
   expect(stderr).toMatch(/\[invalid-file\]\n +at: patroni\.yml\n +fix: .*patronictl show-config/);
 });
+
+test('a log in local time needs its zone', async () => {
+  const cwd = createTestFolder();
+  const times = ['02:59:30', '02:59:40', '02:59:50', '02:00:00', '02:00:10', '02:00:20'];
+  const line = (time) => `2026-10-25 ${time},100 INFO: no action. I am (pg-1), the leader with the lock\n`;
+  writeFileSync(join(cwd, 'patroni.log'), times.map(line).join(''));
+  const run = (...flags) =>
+    flatline(['tune', '--system', 'patroni', 'patroni.log', '--json', ...flags], { cwd });
+  const refused = await run();
+  expect(refused.exitCode).toBe(64);
+  expect(refused.stderr).toMatch(/fix: .*--time-zone/);
+  const { stdout, stderr } = await run('--time-zone', 'Europe/Berlin');
+  expect(JSON.parse(stdout || '{}'), stderr).toMatchObject({ length: 50_000 });
+});
