@@ -9,7 +9,7 @@ import {
   writeTestFiles,
 } from '../../dev/testing/projects.ts';
 
-const TARGET = ['--target', 'false_positive_rate < 9999/h'];
+const TARGET = ['--from', 'fixed:1s', '--target', 'false_positive_rate < 9999/h'];
 
 test('every command finds `latest` in the folder that the configuration sets', async () => {
   const folder = createTestFolder();

@@ -220,7 +220,7 @@ test('a target per cluster is divided among the nodes', async () => {
     tuneOn(cwd, '-d', 'fixed', '--target', 'false_positive_rate < 10/h per cluster', ...flags);
   expect((await ask('--nodes', '10')).exitCode).toBe(0);
   expect((await ask('--nodes', '100')).exitCode).toBe(2);
-  expect((await ask()).exitCode).toBe(64);
+  expect((await ask()).exitCode).toBe(0);
 });
 
 test('a fit keeps its budgets, its thresholds and its distance from a cliff', async () => {

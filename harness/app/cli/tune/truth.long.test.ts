@@ -39,7 +39,7 @@ phases:
     const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as RunResult;
     const { figures } = result.scenarios[0]!.rows[0]!;
     const { stdout } = await flatline(
-      ['tune', 'latest', '-d', `${DETECTOR}|5s`, '--from', DETECTOR, '--warmup', '20', '--json'],
+      ['tune', 'latest', '-d', `${DETECTOR}|5s`, '--from', DETECTOR, '--json'],
       { cwd },
     );
     const tuned = (JSON.parse(stdout) as CurveResult).traces[0]!;
@@ -54,3 +54,33 @@ phases:
     expect(Math.abs(tuned.observedTime - figures.observedTime)).toBeLessThan(2 * 7 * 100);
   },
 );
+
+test('a limit that the run failed fails, however long its warm-up was', async () => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'warm.yaml': `
+topology: { shape: star, senders: 2 }
+heartbeat: { interval: 1s }
+warmup: 2h
+trials: 4
+duration: 30m
+faults:
+  - { fault: loss, rate: 4% }
+  - { fault: pause, node: n1, at: 0s, for: 10s }
+`,
+  });
+  await flatline(['run', './warm.yaml', '-d', 'fixed:2.5s', '--simulate'], { cwd });
+  const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as RunResult;
+  const { figures } = result.scenarios[0]!.rows[0]!;
+  const tune = async (target) => {
+    const flags = ['--from', 'fixed:2.5s', '-d', 'fixed:2.5s', '--target', target, '--json'];
+    return JSON.parse((await flatline(['tune', 'latest', ...flags], { cwd })).stdout);
+  };
+  const { rows, length } = await tune('false_positive_rate < 3/h');
+  expect(rows[0]).toMatchObject({ verdict: 'fail', point: { falsePositives: figures.falsePositives } });
+  expect(rows[0].point.observedTime / figures.observedTime).toBeCloseTo(1, 2);
+  expect(length / (4 * 30 * 60_000)).toBeCloseTo(1, 2);
+  // The rate is about 6/h on each of the two links.
+  expect((await tune('false_positive_rate < 12/h')).rows[0].verdict).toBe('pass');
+  expect((await tune('false_positive_rate < 6/h per cluster')).rows[0].verdict).toBe('fail');
+});

@@ -1,0 +1,60 @@
+/** Tests what a trace does and does not prove about a target. */
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { tuneFromTraces } from '../../../app/api/tune.ts';
+import { HOUR, MINUTE } from '../../../base/util/units.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { buildTestObservation, buildTestTrace, writeTestTrace } from '../../../dev/testing/traces.ts';
+
+const STARTED_AT = Date.UTC(2026, 10, 2, 8);
+
+function observe(from, interval, { start = 0, until }, isLost = () => false) {
+  const beats = Array.from({ length: (until - start) / interval + 1 }, (_, seq) => {
+    const sentAt = start + seq * interval;
+    return { seq, sentAt, ...(!isLost(sentAt) && { at: sentAt }) };
+  });
+  return buildTestObservation(beats, { link: { from, to: 'observer' }, from: start, until });
+}
+
+function tune(observations, interval, options) {
+  const trace = join(createTestFolder(), 'x.fltrace');
+  writeTestTrace(trace, buildTestTrace(observations, { about: { interval, startedAt: STARTED_AT } }));
+  return tuneFromTraces({ trace, detectors: ['fixed'], jobs: 1, ...options });
+}
+
+/** 25 links with a heartbeat every 15 minutes. One of them has an outage of three hours. */
+const observeFleet = (until) =>
+  Array.from({ length: 25 }, (_, i) =>
+    observe(`n${i}`, 15 * MINUTE, { until }, (at) => i === 3 && at > 4 * HOUR && at < 7 * HOUR),
+  );
+
+test('with too few blocks of time to allow one false positive, the answer is a guess', async () => {
+  const targets = ['false_positive_rate < 1/day'];
+  const short = await tune(observeFleet(12 * HOUR), 15 * MINUTE, { targets });
+  expect(short).toMatchObject({ decision: 'too little data', guess: 0, needed: 24 * HOUR });
+  const long = await tune(observeFleet(24 * HOUR), 15 * MINUTE, { targets });
+  expect(long.decision).toBe('change');
+  expect(long.rows[long.recommended].point.params.timeout).toBeLessThan(HOUR);
+});
+
+test('a setting without a false positive is still proven by few blocks', async () => {
+  const options = { targets: ['false_positive_rate < 1/day'], from: ['fixed:4h'] };
+  expect((await tune(observeFleet(12 * HOUR), 15 * MINUTE, options)).decision).toBe('keep');
+});
+
+test('a limit per cluster is divided among the links of the trace, unless nodes are given', async () => {
+  const decide = async (target, nodes) => {
+    const options = { targets: [`false_positive_rate < ${target} per cluster`], from: ['fixed:4h'], nodes };
+    return (await tune(observeFleet(12 * HOUR), 15 * MINUTE, options)).decision;
+  };
+  // Half a day without a false positive proves a rate of 6 per day.
+  expect(await decide('7/day')).toBe('keep');
+  expect(await decide('5/day')).toBe('too little data');
+  expect(await decide('7/day', 50)).toBe('too little data');
+});
+
+test('a break adds nothing to the length of a trace', async () => {
+  const parts = [0, 100 * HOUR].map((start) => observe('n1', 1000, { start, until: start + 2 * HOUR }));
+  const result = await tune(parts, 1000, { system: 'patroni', detectors: undefined });
+  expect(result).toMatchObject({ decision: 'too little data', length: 4 * HOUR, observedTime: 4 * HOUR });
+});
