@@ -161,7 +161,9 @@ test('exits with 1 to change a setting, with 3 if none meets the targets, and wi
   const exitWith = async (...args: readonly string[]): Promise<number> =>
     (await letterFor(cwd, ...args)).exitCode;
   const until = ['--until', '2026-12-14'];
-  expect(await exitWith(...until, '--target', 'detection_time p(99) < 50s')).toBe(1);
+  const faster = [...until, '--target', 'detection_time p(99) < 50s'];
+  expect(await exitWith(...faster, 'false_positive_rate < 1/h')).toBe(1);
+  expect((await letterFor(cwd, ...faster)).stdout).toContain('add a target on false positives');
   const impossible = await letterFor(cwd, ...until, '--target', 'detection_time p(99) < 1s');
   expect(impossible.stdout).toContain('no configuration meets `detection_time p(99) < 1s`.');
   expect(impossible.exitCode).toBe(3);

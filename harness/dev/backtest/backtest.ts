@@ -29,9 +29,13 @@ import type {
   KeepOrChangeDecision,
 } from '../../judge/tuning/result.ts';
 import { replaySystemConfigurations } from '../../judge/tuning/system-replay.ts';
-import { parseTargets, type TuneTarget } from '../../judge/tuning/targets.ts';
+import { computeShortestProof, parseTargets, type TuneTarget } from '../../judge/tuning/targets.ts';
 import { runReplayTask } from '../../judge/tuning/task.ts';
-import { buildSystemOptions, searchSystemValues } from '../../operations/tune/judge/judge.ts';
+import {
+  buildSystemOptions,
+  listPermittedChanges,
+  searchSystemValues,
+} from '../../operations/tune/judge/judge.ts';
 import type { BacktestNetwork } from './networks.ts';
 
 export const BACKTESTED_SYSTEMS = ['akka', 'cassandra', 'redis-sentinel', 'consul', 'kubernetes'] as const;
@@ -99,17 +103,17 @@ export async function backtestNetwork({ kind, halves }: BacktestNetwork): Promis
     const replayFirstHalf = createCachedReplay(system, first);
     const replaySecondHalf = createCachedReplay(system, second);
     const [currentResult] = await replayFirstHalf([current], 1);
-    const { window } = first.input(system.model(current));
+    const input = first.input(system.model(current));
     for (const [want, targetsFor] of Object.entries(TARGETS_BY_GOAL)) {
       const targets = parseTargets(targetsFor(currentResult!));
       const options = await searchSystemValues(system, current, [first], targets, replayFirstHalf);
-      const [inUse, ...changes] = options;
       const { decision, chosen } = decideKeepOrChange({
-        today: [inUse],
-        changes,
+        today: [options[0]],
+        changes: listPermittedChanges(options, targets),
         ...classifyTargets(targets),
         enough: MIN_TRACE_DURATIONS_FOR_CHANGE,
-        length: window.until - window.from,
+        length: input.window.until - input.window.from,
+        shortestProof: computeShortestProof(targets, input),
       });
       const after = await replaySecondHalf(
         options.map(({ setting }) => setting.values),
@@ -287,8 +291,9 @@ function isImprovement(
 
 /**
  * Returns whether an option that changes one setting is a clear improvement in both halves of the trace. With
- * targets, the option must pass where the current configuration fails. Without targets, it must cut the
- * median detection time by over 40% and add no false positive. An even faster option must add none either.
+ * a target on false positives, the option must pass where the current configuration fails. With a target on
+ * speed alone, it must also add no false positive. Without targets, it must cut the median detection time by
+ * over 40% and add none, and an even faster option must add none either.
  */
 function isClearlyBetter(
   option: DecisionOption<EvaluatedSystemConfiguration>,
@@ -300,17 +305,18 @@ function isClearlyBetter(
   const current = options[0]!;
   const laterCurrent = laterOptions[0]!;
   if (option.changed > 1) return false;
+  const addsNoFalsePositives = (i: number): boolean =>
+    options[i]!.setting.figures.falsePositives <= current.setting.figures.falsePositives &&
+    laterOptions[i]!.setting.figures.falsePositives <= laterCurrent.setting.figures.falsePositives;
+  const index = options.indexOf(option);
   if (targets.length > 0)
     return (
       current.verdict === 'fail' &&
       laterCurrent.verdict === 'fail' &&
       option.verdict === 'pass' &&
-      later.verdict === 'pass'
+      later.verdict === 'pass' &&
+      (classifyTargets(targets).limitsMistakes || addsNoFalsePositives(index))
     );
-  const addsNoFalsePositives = (i: number): boolean =>
-    options[i]!.setting.figures.falsePositives <= current.setting.figures.falsePositives &&
-    laterOptions[i]!.setting.figures.falsePositives <= laterCurrent.setting.figures.falsePositives;
-  const index = options.indexOf(option);
   const faster = options.findLast(
     (other) =>
       other.changed === 1 &&

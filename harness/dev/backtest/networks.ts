@@ -30,7 +30,7 @@ export interface GeneratedNetworkSpec {
  * The networks of a plain `npm run backtest`: the first seed, the number of networks and their length in days.
  * These seeds were not used to develop tune. Choose new seeds if you change tune because of their results.
  */
-export const HELD_OUT_NETWORKS = { first: 3000, networks: 36, days: 14 } as const;
+export const HELD_OUT_NETWORKS = { first: 4000, networks: 36, days: 14 } as const;
 
 const INTERVAL_MS: Ms = 1000;
 const DAY_MS: Ms = 24 * HOUR;

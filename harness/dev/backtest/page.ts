@@ -68,8 +68,8 @@ export function renderBacktestPage({ networks, first, days, version }: BacktestR
   return `# Backtest of tune’s recommendations
 
 **We asked \`flatline tune --system\` to meet a false-positive target on simulated networks with outages. Of the configurations that it recommended or kept,
-${formatFractionWithInterval(tallyBacktestOutcomes(calmer).met)} met that target over the following ${days / 2} days.** In ${unanswered} of ${questions.length} such cases, tune made no recommendation. When the only target was speed, on any network,
-${formatFractionWithInterval(tallyBacktestOutcomes(faster).more)} of the recommended changes added false positives, and ${formatFractionWithInterval(tallyBacktestOutcomes(faster).best)} had close to the fewest false positives that the target allows.
+${formatFractionWithInterval(tallyBacktestOutcomes(calmer).met)} met that target over the following ${days / 2} days.** In ${unanswered} of ${questions.length} such cases, tune made no recommendation. When the only target was speed, on any network, it recommended a change in ${faster.flat().filter(({ decision }) => decision === 'change').length} of ${faster.flat().length} cases.
+${formatFractionWithInterval(tallyBacktestOutcomes(faster).more)} of these changes added false positives, and ${formatFractionWithInterval(tallyBacktestOutcomes(faster).best)} had close to the fewest false positives that the target allows.
 
 The backtest covers ${networks.length} simulated networks, with the seeds ${first} to ${first + networks.length - 1}. The networks come from ${kinds.size} models that we wrote. flatline ${version} saw the first ${days / 2} days of each network, and its
 recommendations were evaluated on the second half. Both halves come from the same model, so the backtest does not show what happens when a network changes.

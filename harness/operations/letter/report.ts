@@ -20,6 +20,7 @@ import {
   describeAlternativeSettings,
   findValueWithFewerFalsePositives,
   formatRecommendationHeadline,
+  isOnlyCostInTheWay,
 } from '../tune/reports/advice-text.ts';
 import { formatSystemSettingValue, listVariedSettings } from '../tune/reports/options.ts';
 import type { WeeklyLetterResult } from './letter.ts';
@@ -99,6 +100,8 @@ function describeDecision(advice: SystemRecommendationResult, system: System): s
     case 'too little data':
       return `${isFailing ? 'the settings fail the targets, but it is ' : ''}too early for a recommendation, with only ${formatDurationCoarse(length)} recorded`;
     case 'no setting':
+      if (isOnlyCostInTheWay(advice))
+        return `add a target on false positives, because meeting ${formatList(targets.map(inlineCode))} may add some`;
       return `no configuration meets ${formatList(targets.map(inlineCode))}`;
   }
 }

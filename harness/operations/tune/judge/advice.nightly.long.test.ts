@@ -105,9 +105,9 @@ describe('with targets', () => {
     expect(refused.refused!.changes['phi_convict_threshold']).toBeGreaterThan(16);
   });
 
-  test('with a limit on speed alone, it takes the fewest false positives within it', async () => {
+  test('with a limit on speed alone, it names the fewest false positives within it', async () => {
     const trace = recording(2 * DAY, { every: 3 * HOUR, length: 25_000 }, 10_000);
-    const { changes, options } = await advice(trace, 'spark', ['detection_time p(99) < 60s']);
+    const { closest: changes = {}, options } = await advice(trace, 'spark', ['detection_time p(99) < 60s']);
     const of = (timeout: number) =>
       options.find(({ values }) => values['spark.network.timeout'] === timeout * 1000)!.figures
         .falsePositives;

@@ -11,7 +11,11 @@ import {
   listAlternativeValues,
 } from '../../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
-import { type DecisionOption, passesTargetsWithMargin } from '../../../judge/tuning/decision.ts';
+import {
+  addsNoFalsePositives,
+  type DecisionOption,
+  passesTargetsWithMargin,
+} from '../../../judge/tuning/decision.ts';
 import {
   classifyTargets,
   combineSelectionAndTestResults,
@@ -26,7 +30,12 @@ import type {
   EvaluatedSystemConfiguration,
 } from '../../../judge/tuning/result.ts';
 import { filterReplayableValues, replaySystemConfigurations } from '../../../judge/tuning/system-replay.ts';
-import { compareRankKeys, computeRankKey, type TuneTarget } from '../../../judge/tuning/targets.ts';
+import {
+  compareRankKeys,
+  computeRankKey,
+  isDetectionTimeTarget,
+  type TuneTarget,
+} from '../../../judge/tuning/targets.ts';
 import { fitValuesToDetectionLimit, fitValuesToLongestSilences } from './fitting.ts';
 
 type JudgedSystem = [
@@ -86,7 +95,7 @@ export async function searchSystemValues(
     silenceFactor: number,
   ) => Promise<readonly ConfigurationReplayResult[]>,
 ): Promise<JudgedSystem> {
-  const margin = getSilenceMargin(targets);
+  const margin = getSilenceMargin(targets.filter((target) => !isDetectionTimeTarget(target)));
   const filterReplayable = (valueSets: readonly SettingValues[]): SettingValues[] =>
     filterReplayableValues(
       recordings,
@@ -184,6 +193,18 @@ export function computeLogRatioDistance(values: SettingValues, today: SettingVal
   return sum(
     Object.entries(values).map(([name, value]) => Math.abs(Math.log((value || 1) / (today[name] || 1)))),
   );
+}
+
+/**
+ * Returns the changes that `tune` may recommend. If the targets limit only detection time, the user has
+ * accepted no false positive, so a change must add none.
+ */
+export function listPermittedChanges<Option extends DecisionOption>(
+  [today, ...changes]: readonly Option[],
+  targets: readonly TuneTarget[],
+): Option[] {
+  const { limitsTime, limitsMistakes } = classifyTargets(targets);
+  return changes.filter((option) => !limitsTime || limitsMistakes || addsNoFalsePositives(option, today!));
 }
 
 /** Returns the option that misses the targets by the smallest amount. */

@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { tuneFromTraces } from '../../../app/api/tune.ts';
 import { HOUR, MINUTE } from '../../../base/util/units.ts';
+import { systems } from '../../../catalogue/systems/index.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { buildTestObservation, buildTestTrace, writeTestTrace } from '../../../dev/testing/traces.ts';
+import { buildSystemRecommendationReport } from '../reports/advice.ts';
 
 const STARTED_AT = Date.UTC(2026, 10, 2, 8);
 
@@ -57,4 +59,22 @@ test('a break adds nothing to the length of a trace', async () => {
   const parts = [0, 100 * HOUR].map((start) => observe('n1', 1000, { start, until: start + 2 * HOUR }));
   const result = await tune(parts, 1000, { system: 'patroni', detectors: undefined });
   expect(result).toMatchObject({ decision: 'too little data', length: 4 * HOUR, observedTime: 4 * HOUR });
+});
+
+test.each([
+  ['adds no false positive', 3000, [], 'change'],
+  ['adds one', 12_000, [], 'no setting'],
+  ['would add one if gaps were twice as long', 7000, [], 'no setting'],
+  ['adds one that a target accepts', 12_000, ['false_positive_rate < 1/h'], 'change'],
+])('decides on a faster value that %s', async (_, gap, budget, decision) => {
+  const link = observe('n1', 1000, { until: 24 * HOUR }, (at) => at > HOUR && at < HOUR + gap);
+  const targets = ['detection_time p(99) < 10s', ...budget];
+  const result = await tune([link], 1000, {
+    system: 'akka:acceptable-heartbeat-pause=30s',
+    targets,
+    detectors: undefined,
+  });
+  expect(result.decision).toBe(decision);
+  const { title } = buildSystemRecommendationReport(result, systems.akka);
+  expect(title).toMatch(decision === 'change' ? /^Change / : /^Add a target on false_positive_rate/);
 });

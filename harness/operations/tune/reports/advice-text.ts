@@ -8,9 +8,10 @@ import {
 import type { Ms } from '../../../base/model/cluster.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { formatList, pluralize } from '../../../base/util/text.ts';
-import type { System } from '../../../catalogue/systems/model/define.ts';
+import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import { getDeadlineCheckPeriod } from '../../../catalogue/systems/model/modelled-detector.ts';
 import { groupExcludedValuesByReason } from '../../../catalogue/systems/model/suggested-values.ts';
+import { passesTargetsWithMargin } from '../../../judge/tuning/decision.ts';
 import type {
   EvaluatedSystemConfiguration,
   SystemRecommendationResult,
@@ -42,6 +43,12 @@ export function formatRecommendationHeadline(
   system: System,
 ): string {
   const formatValue = (name: string, value: number): string => formatSystemSettingValue(system, name, value);
+  const formatChanges = (values: SettingValues): string =>
+    formatList(
+      Object.entries(values).map(
+        ([name, value]) => `${name} from ${formatValue(name, today[name]!)} to ${formatValue(name, value)}`,
+      ),
+    );
   switch (decision) {
     case 'keep': {
       if (calmer) {
@@ -65,24 +72,37 @@ export function formatRecommendationHeadline(
       return `Keep ${formatList(kept)}: ${targets.length > 0 ? targetsClause : ''}${falsePositivesClause}.`;
     }
     case 'change': {
-      const parts = Object.entries(changes).map(
-        ([name, value]) => `${name} from ${formatValue(name, today[name]!)} to ${formatValue(name, value)}`,
-      );
       const before = countFalsePositives(options.find(isCurrentOption)!);
       const after = countFalsePositives(options.find((option) => areChangesEqual(option.changes, changes))!);
       const costClause =
         after > Math.max(NOTABLE_FALSE_POSITIVE_FACTOR * before, before + 1)
           ? `, if you can accept ${after} false positives in ${formatDurationCoarse(length)} instead of ${before}`
           : '';
-      return `Change ${formatList(parts)}${costClause}.`;
+      return `Change ${formatChanges(changes)}${costClause}.`;
     }
     case 'too little data':
       return formatInconclusiveHeadline({ ...refusal, length });
     case 'no setting': {
+      if (isOnlyCostInTheWay({ ...refusal, options }))
+        return formatUnacceptedCostHeadline(formatChanges(refusal.closest!), targets);
       const marginClause = options.some(({ barely }) => barely) ? ' with a safety margin' : '';
       return `No configuration of ${system.title} meets ${formatList(targets)}${marginClause}.`;
     }
   }
+}
+
+/** Whether the closest change meets the targets, but may add false positives that no target accepts. */
+export function isOnlyCostInTheWay({
+  options,
+  closest,
+}: Pick<SystemRecommendationResult, 'options' | 'closest'>): boolean {
+  return options.some(
+    (option) => areChangesEqual(option.changes, closest) && passesTargetsWithMargin(option),
+  );
+}
+
+export function formatUnacceptedCostHeadline(change: string, targets: readonly string[]): string {
+  return `Add a target on false_positive_rate to decide: changing ${change} meets ${formatList(targets)}, but may add false positives.`;
 }
 
 /** Returns sentences that compare the current settings with the alternatives that matter for the decision. */
@@ -155,7 +175,7 @@ function describeClosestOption(
   system: System,
 ): string[] {
   const nearest = options.find(({ changes }) => areChangesEqual(changes, closest));
-  if (!nearest || targets.length > 1) return [];
+  if (!nearest || targets.length > 1 || passesTargetsWithMargin(nearest)) return [];
   const name = formatSettingChanges(nearest.changes, system) || 'The current configuration';
   return [`${name} comes closest.`];
 }
