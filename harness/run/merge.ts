@@ -14,6 +14,7 @@ import { formatRateExact } from '../base/util/rate.ts';
 import { nounForCount } from '../base/util/text.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { createEarlyStopCheck } from '../judge/scoring/checks/early-stop.ts';
+import { concludeWithTwin } from '../judge/scoring/checks/twin.ts';
 import { requestCurvesIfNeeded } from '../judge/scoring/curves/request.ts';
 import { ScenarioScorer, scoreRun } from '../judge/scoring/score.ts';
 import {
@@ -140,7 +141,12 @@ export async function mergeRuns({
     );
     const acceptKnownCauses: KnownCauseJudge = (scenario) =>
       mergeKnownCauses(scenario, merged.find(({ planned }) => planned.id === scenario.id)?.partResults ?? []);
-    const scored = [...scenarios, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
+    const withTwins = scenarios.map((scenario) => {
+      const { partResults = [] } = merged.find(({ planned }) => planned.id === scenario.id) ?? {};
+      const twin = partResults.find((part) => part?.twin)?.twin;
+      return concludeWithTwin(scenario, twin && { kind: 'finished', result: twin });
+    });
+    const scored = [...withTwins, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
     const shrunk = mergeShrunkFailures(
       parts.flatMap((part) => part.result?.shrunk ?? []),
       run.folder,

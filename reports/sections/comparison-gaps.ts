@@ -24,13 +24,25 @@ export interface ComparisonPolicy {
 
 export function buildUncomparedBlocks(result: CompareResult, policy: ComparisonPolicy): ReportBlock[] {
   const parts = result.uncompared;
-  if (parts.length === 0) return [];
+  const missingTwins = warnOfMissingTwins(result, policy);
+  if (parts.length === 0) return missingTwins;
   const items = parts.map((part) => ({
     text: describeUncomparedPart(part, result),
     tone: policy.isFailure(part) ? ('fail' as const) : ('warning' as const),
   }));
   const advice = hasUncomparedAdvice(result, policy) ? buildAdvice(result, policy) : [];
-  return [{ kind: 'list', items }, ...advice];
+  return [{ kind: 'list', items }, ...advice, ...missingTwins];
+}
+
+function warnOfMissingTwins(
+  { scenarios }: CompareResult,
+  { saveCommand, isAccepted }: ComparisonPolicy,
+): ReportBlock[] {
+  const names = scenarios.filter(({ lacksOldTwin }) => lacksOldTwin).map(({ name }) => name);
+  if (names.length === 0 || isAccepted) return [];
+  const remedy = saveCommand === undefined ? 'Repeat its run' : `Save it again with ${saveCommand}`;
+  const text = `${formatTruncatedList(names)}: the old side has no simulated twin, so only large changes show. ${remedy}`;
+  return [{ kind: 'list', items: [{ text, tone: 'warning' }] }];
 }
 
 export function hasUncomparedAdvice({ uncompared }: CompareResult, policy: ComparisonPolicy): boolean {

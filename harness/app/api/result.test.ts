@@ -30,11 +30,16 @@ test.each([
   expect([result.passed, result.failures]).toEqual([false, [expect.stringMatching(failure)]]);
 });
 
-test('a live run that cannot pass a threshold says so before it starts', async () => {
+test('a live run that has no twin, and cannot pass a threshold, says so before it starts', async () => {
   const stop = new AbortController();
   const started: unknown[] = [];
   const running = run({
     ...OPTIONS,
+    scenario: {
+      duration: '10s',
+      heartbeat: { pattern: 'ring' },
+      topology: { shape: 'all-to-all', nodes: 3 },
+    },
     simulate: false,
     thresholds: { false_positive_rate: '< 1/month' },
     signal: stop.signal,

@@ -118,17 +118,22 @@ export default defineDetector({
   name: 'own', params: { timeout: '150ms' }, create: ({ timeout }) => ({ heartbeat: (at) => at + timeout }),
 });`;
 
-test('the defaults of a module stand beside its fitted setting, and fail no check', async () => {
-  const cwd = createTestFolder();
-  writeFileSync(join(cwd, 'own.mjs'), OWN_MODULE);
-  const limit = ['--threshold', 'false_positive_rate < 100/h'];
-  const { result, exitCode, stdout } = await runIn(cwd, [...SHORT, ...limit, '--fit', '-d', './own.mjs']);
-  const [{ rows, checks, fit }] = result.scenarios;
-  expect(rows.map(({ label }) => label)).toEqual([fit.settings[0].label, 'own defaults']);
-  expect([rows[1].params.timeout, rows[1].figures.perHour.low > 100]).toEqual([150, true]);
-  expect([exitCode, checks.map(({ row }) => row)]).toEqual([0, [rows[0].label]]);
-  expect(stdout).toMatch(/^own .*\n +-d .*\nown defaults .* !/m);
-});
+test.for([
+  ['150ms', 1],
+  ['2s', 0],
+])(
+  'a module whose own timeout is %s stands beside its fitted setting, and exits %i',
+  async ([timeout, code]) => {
+    const cwd = createTestFolder();
+    writeFileSync(join(cwd, 'own.mjs'), OWN_MODULE.replace('150ms', timeout));
+    const limit = ['--threshold', 'false_positive_rate < 100/h'];
+    const { result, exitCode, text } = await runIn(cwd, [...SHORT, ...limit, '--fit', '-d', './own.mjs']);
+    const [{ rows, checks, fit }] = result.scenarios;
+    expect(rows.map(({ label }) => label)).toEqual([fit.settings[0].label, 'own defaults']);
+    expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', code === 1 ? 'fail' : 'pass']);
+    expect([exitCode, text.includes(`change to ${fit.settings[0].argument}`)]).toEqual([code, code === 1]);
+  },
+);
 
 test('run() finds a fitted detector by its definition, beside its defaults and another budget', async () => {
   const own = defineDetector({

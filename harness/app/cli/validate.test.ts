@@ -36,7 +36,7 @@ const configWith = (thresholds: string): string => `export default {
   thresholds: ${thresholds},
 };\n`;
 
-test('says how much observed time a threshold needs, as run does in its warnings', async () => {
+test('warns of a threshold that neither a live run nor its twin can decide, as run does', async () => {
   const cwd = folderWith(scenario);
   const [text, json, completed] = await Promise.all([
     flatline(['validate', './mine.yaml'], { cwd }),
@@ -46,14 +46,12 @@ test('says how much observed time a threshold needs, as run does in its warnings
   expect([text.exitCode, text.stderr]).toEqual([0, '']);
   expect(text.stdout.split('\n')).toEqual([
     '✓ mine: 1 trial of 21s, 2 configurations, 1 fault event',
-    '  false_positive_rate < 100/h needs 1.8 link-minutes without a false positive; this run has 40 link-seconds, so it cannot pass. Run it with more links (a larger `topology`, ideally all-to-all), or with --observe 1m, or with --simulate.',
-    '    at: mine.yaml:16:24',
     '  detection_time{detector:fixed} p(99) < 1s cannot be decided: no node crashes in scored time. Add a crash, or remove the threshold.',
     '    at: mine.yaml:18:37',
   ]);
   const [{ ok, warnings }] = JSON.parse(json.stdout) as [{ ok: boolean; warnings: { where: string }[] }];
   expect(ok).toBe(true);
-  expect(warnings.map(({ where }) => where)).toEqual(['mine.yaml:16:24', 'mine.yaml:18:37']);
+  expect(warnings.map(({ where }) => where)).toEqual(['mine.yaml:18:37']);
   // A simulation calculates the rate of a fixed timeout, so it needs no more time for that.
   expect(completed.stderr.match(/^warning: .*\n {2}at: .*/gm)).toEqual([
     expect.stringMatching(/detection_time.* cannot be decided.*\n {2}at: mine\.yaml:18:37$/),
@@ -70,9 +68,15 @@ test('a simulation is validated at its automatic length', async () => {
   ]);
 });
 
-test('suggests enough observed time', async () => {
-  const cwd = folderWith(scenario.replace(/ {2}"detection_time.*\n/, ''));
+test('suggests enough observed time for a protocol, which has no twin', async () => {
+  const protocol = scenario
+    .replace('interval: 100ms', 'interval: 100ms, pattern: ring')
+    .replace(/topology.*/, 'topology: { shape: all-to-all, nodes: 2 }');
+  const cwd = folderWith(protocol.replace(/ {2}"detection_time.*\n/, ''));
   const { stdout } = await flatline(['validate', './mine.yaml'], { cwd });
+  expect(stdout).toContain(
+    '  false_positive_rate < 100/h needs 1.8 link-minutes without a false positive; this run has 40 link-seconds, so it cannot pass.',
+  );
   const flags = /--observe \S+(?=,)/.exec(stdout)![0].split(' ');
   const longer = ['run', './mine.yaml', '--simulate', '--reporter', 'json', ...flags];
   expect((await flatline(longer, { cwd })).stderr).not.toContain('warning: ');

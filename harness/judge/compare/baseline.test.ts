@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { buildComparisonSide } from '../../dev/testing/comparisons.ts';
@@ -37,6 +37,12 @@ test('replaces only scenarios that the run contains', () => {
   ]);
   expect(baselineFor('second', 'b y=1', 'false_positives')).toEqual({ value: 1 });
   expect(baselineFor('test', 'b y=1', 'false_positives')).toBe(undefined);
+});
+
+test('refuses to save an empty baseline', () => {
+  const file = join(createTestFolder(), 'flatline-baseline.json');
+  expect(() => updateBaseline(file, buildComparisonSide({}))).toThrow(/a baseline would be empty/);
+  expect(existsSync(file)).toBe(false);
 });
 
 test('rejects an invalid result, and a file that is not a baseline', () => {

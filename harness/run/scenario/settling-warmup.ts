@@ -1,4 +1,4 @@
-/** Lengthens a simulated warm-up until the detectors have settled. Only a fit lengthens one that the user wrote. */
+/** Lengthens a simulated warm-up until the detectors have settled. Only a fit or a twin lengthens one that the user wrote. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
@@ -31,7 +31,7 @@ export async function countMissingWarmupHeartbeats(
 ): Promise<number> {
   if (!mayLengthenWarmup(request, planned)) return 0;
   const { scenario, fitting, planOf } = planned;
-  const isWritten = hasWrittenWarmup(request);
+  const isWritten = hasWrittenWarmup(request) && !request.context.isTwin;
   if (isWritten && !fitting) return 0;
   const written = request.parsed.body;
   const writtenHeartbeats = written.warmup / written.heartbeat.interval;

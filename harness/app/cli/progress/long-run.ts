@@ -28,6 +28,8 @@ export function describeLongRun(
 }
 
 function adviseQuickerRun(scenarios: readonly PlannedScenario[], args: readonly string[]): string[] {
+  // A live gate is live on purpose, and its twin is that simulation.
+  if (scenarios.some(({ planTwin, checks }) => planTwin && checks.thresholds.length > 0)) return [];
   const patterns = scenarios.flatMap(({ candidates }) => candidates.flatMap(({ pattern }) => pattern ?? []));
   const connections = patterns.filter((pattern) => pattern.kind === 'connection');
   if (connections.some(({ commands }) => commands.length > 0)) {

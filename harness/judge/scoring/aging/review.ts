@@ -96,6 +96,7 @@ export async function judgeAtOldAge(
     const timeouts = `${formatTimeout(change.old)} instead of ${formatTimeout(change.young)}`;
     return {
       ...old,
+      age: aging.age,
       why: `${age}, ${old.why}`,
       likely: `the detector’s age: ${age}, its timeout is ${timeouts}`,
     };
@@ -135,7 +136,7 @@ function formatTimeout(timeout: Ms): string {
 
 class Aging {
   readonly #subject: AgedSubject;
-  readonly #age: number;
+  readonly age: number;
   readonly #counts: (typeof OLD_DETECTORS)['inProcess'];
   readonly #steady: SteadyHeartbeats;
   #interval: Ms = 0;
@@ -145,13 +146,13 @@ class Aging {
     // A built-in detector is held to the `memory` that it declares.
     const memory = candidate.file === undefined ? (definition.memory?.(candidate.params) ?? 0) : Infinity;
     this.#subject = subject;
-    this.#age = Math.min(OLD_AGE_HEARTBEATS, 2 * (memory + HEARTBEATS_UNTIL_SETTLED));
+    this.age = Math.min(OLD_AGE_HEARTBEATS, 2 * (memory + HEARTBEATS_UNTIL_SETTLED));
     this.#counts = OLD_DETECTORS[isExternalProgram(candidate.file) ? 'external' : 'inProcess'];
-    this.#steady = new SteadyHeartbeats(subject.readTrials(), candidate, this.#counts.screening * this.#age);
+    this.#steady = new SteadyHeartbeats(subject.readTrials(), candidate, this.#counts.screening * this.age);
   }
 
   describeAge(): string {
-    return `${this.#age.toLocaleString('en-US')} heartbeats (${formatDurationSpaced(this.#age * this.#interval)})`;
+    return `${this.age.toLocaleString('en-US')} heartbeats (${formatDurationSpaced(this.age * this.#interval)})`;
   }
 
   /** Compares the timeouts of new and old detectors on the first links, and returns the largest changes. */
@@ -209,7 +210,7 @@ class Aging {
     let lives = 0;
     const create: DetectorDefinition['create'] = (params, context) => {
       const turn = lives++ % count;
-      const getPast = () => this.#steady.join(this.#age, (turn * GOLDEN_RATIO_CONJUGATE) % 1);
+      const getPast = () => this.#steady.join(this.age, (turn * GOLDEN_RATIO_CONJUGATE) % 1);
       detectors[turn] ??= new OldDetector(definition.create(params, context), context.interval, getPast);
       return detectors[turn].resume();
     };

@@ -8,8 +8,8 @@ import { formatLinkCount } from '../prose.ts';
 
 /** Formats a value with as many digits as it takes to tell it from the limit. */
 export function formatValueNearLimit(value: number, limit: ThresholdCondition): string {
-  const usual = formatValue(value, limit);
-  if (value === limit.value || usual !== formatValue(limit.value, limit)) return usual;
+  const usual = formatCheckedValue(value, limit);
+  if (value === limit.value || usual !== formatCheckedValue(limit.value, limit)) return usual;
   const { factor, symbol } = getPlainUnit(limit);
   const round = (amount: number, digits: number): number => Number((factor * amount).toPrecision(digits));
   let digits = 4;
@@ -27,7 +27,10 @@ function getPlainUnit(limit: ThresholdCondition): { factor: number; symbol: stri
   return { factor: 1, symbol: unit === '1/s' ? '/s' : ` ${unit}` };
 }
 
-function formatValue(value: number, limit: ThresholdCondition): string {
+export function formatCheckedValue(
+  value: number,
+  limit: Pick<ThresholdCondition, 'unit' | 'rateUnit' | 'clusterLinks'>,
+): string {
   const { unit } = limit;
   switch (unit) {
     case 'ms':
