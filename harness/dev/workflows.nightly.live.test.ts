@@ -33,7 +33,7 @@ async function copyFromProject(paths: readonly string[]): Promise<string> {
   return cwd;
 }
 
-async function saveBaseline(cwd: string, args = '--project simulated'): Promise<void> {
+async function saveBaseline(cwd: string, args = '--project simulated,live'): Promise<void> {
   const flags = [
     '--update-baseline',
     '--out',
@@ -69,8 +69,8 @@ describe.skipIf(problem)('under act', { timeout: TIMEOUT_MS }, () => {
 
   test('no baseline passes with a warning', async () => {
     const { summary, artifacts } = await pushAndExpect('success', await cloneProject());
-    expect(summary).toMatch(/simulated › first.*There is no baseline.*live › ci-calm/s);
-    expect(artifacts.filter((path) => path.endsWith('report.html'))).toHaveLength(2);
+    expect(summary).toMatch(/simulated › first.*live › gate.*There is no baseline/s);
+    expect(artifacts.filter((path) => path.endsWith('report.html'))).toHaveLength(1);
   });
 
   test('a harmless change passes', async () => {

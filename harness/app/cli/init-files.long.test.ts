@@ -1,4 +1,4 @@
-import { globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -50,7 +50,7 @@ test('creates a project that runs, with a workflow that works from end to end', 
       ({ title }) => title,
     );
 
-  const simulated = await runStep(cwd, 'Run all projects but live');
+  const simulated = await runStep(cwd, 'Run all projects');
   expect(simulated.exitCode, simulated.output).toBe(0);
   expect(simulated.output).toContain('\n::notice title=flatline::');
   expect(simulated.output).toContain('\u001b[32mPASS');
@@ -58,18 +58,60 @@ test('creates a project that runs, with a workflow that works from end to end', 
   expect(simulated.summary).toMatch(/^# PASS {2}\d+ checks[\s\S]*\| my-detector .*\| ✅ pass \|/);
   expect(simulated.summary).not.toContain('inconclusive');
   const { scenarios } = await findSuite('ci');
-  expect(listLatestTitles()).toEqual([...scenarios.map((name) => `ci › ${name}`), 'simulated › first']);
+  expect(listLatestTitles()).toEqual([
+    ...scenarios.map((name) => `ci › ${name}`),
+    'simulated › first',
+    'live › gate',
+  ]);
   expect(readFileSync(join(cwd, '.flatline/latest/junit.xml'), 'utf8')).toContain(
     '<testsuite name="simulated › first',
   );
 
   expect(await runStep(cwd, 'Compare with the baseline')).toEqual({
     exitCode: 0,
-    output: expect.stringMatching(/^::warning title=No baseline::.*--project simulated --update-baseline/),
+    output: expect.stringMatching(
+      /^::warning title=No baseline::.*--project "simulated,live" --update-baseline/,
+    ),
     summary: expect.stringContaining('no baseline'),
   });
-  expect(await runStep(cwd, 'Run the project live')).toMatchObject({ exitCode: 0 });
-  expect(listLatestTitles()).toEqual(scenarios.map((name) => `live › ${name}`));
+});
+
+test('-d writes a project that the detector passes, with nothing to delete', async () => {
+  const cwd = project();
+  writeFileSync(
+    join(cwd, 'mine.mjs'),
+    `import { defineDetector } from 'flatline';
+export default defineDetector({ params: { timeout: '1s' }, create: ({ timeout }) => ({ heartbeat: (at) => at + timeout }) });`,
+  );
+  const flags = ['-d', './mine.mjs:timeout=65s', '--interval', '10s', '--no-install', '--json'];
+  expect(JSON.parse((await flatline(['init', ...flags], { cwd })).stdout)).toEqual([
+    'flatline.config.ts',
+    'scenarios/first.yaml',
+    'scenarios/live/gate.yaml',
+    '.github/workflows/flatline.yml',
+    '.gitignore',
+  ]);
+  expect(parse(readFileSync(join(cwd, 'scenarios/live/gate.yaml'), 'utf8'))).toMatchObject({
+    detectors: ['../../mine.mjs:timeout=65s'],
+    heartbeat: { interval: '10s' },
+    duration: '2m',
+    thresholds: { detection_time: 'p(99) < 98s' },
+  });
+  expect(await runStep(cwd, 'Check the detector')).toMatchObject({ exitCode: 0 });
+  const run = (...args) => flatline(['run', '--simulate', '--reporter', 'json', ...args], { cwd });
+  expect((await run()).exitCode).toBe(0);
+  expect((await run('--project', 'live', '-d', './mine.mjs:timeout=130s')).exitCode).toBe(1);
+});
+
+test.each([
+  [['-d', './missing.ts'], 'not found'],
+  [['--interval', '10s'], 'name your detector'],
+  [['-d', 'fixed', '--connection'], 'no detector'],
+])('%j exits 64, and writes nothing', async (flags, cause) => {
+  const cwd = project();
+  const { exitCode, stderr } = await flatline(['init', '--no-install', ...flags], { cwd });
+  expect([exitCode, stderr]).toEqual([64, expect.stringContaining(cause)]);
+  expect(readdirSync(cwd).sort()).toEqual(['node_modules', 'package.json']);
 });
 
 test.each(['fixed:timeout=500ms', 'missed:misses=3600'])('the project fails %s', async (detector) => {

@@ -29,11 +29,11 @@ jobs:
         run: |
           set -o pipefail
           npx --no -- flatline detectors check ./my-detector.ts --interval 1s | sed 's/^/    /' | tee -a "$GITHUB_STEP_SUMMARY"
-      - name: Run all projects but live
-        run: npx --no -- flatline run --grep-invert "^live › "
+      - name: Run all projects
+        run: npx --no -- flatline run
       - name: Compare with the baseline
         run: |
-          save='npx --no -- flatline run --project simulated --update-baseline'
+          save='npx --no -- flatline run --project "simulated,live" --update-baseline'
           if test ! -e flatline-baseline.json; then
             note="There is no baseline, so regressions that fail no check go unnoticed. Run \`$save\` and commit flatline-baseline.json."
             echo "::warning title=No baseline::$note"
@@ -43,23 +43,6 @@ jobs:
             echo "::error title=Baseline::$note"
             echo "$note" >> "$GITHUB_STEP_SUMMARY"
             exit 1
-          fi
-      # Live trials get longer with the heartbeat. The limit leaves room in timeout-minutes for repeated trials.
-      - name: Run the project live
-        env:
-          MAX_LIVE_MINUTES: 5
-        run: |
-          plan=$(npx --no -- flatline run --project live --list --json)
-          minutes=$(node -e '
-            const ms = JSON.parse(process.argv[1]).reduce((sum, { trials, length }) => sum + trials * length, 0);
-            process.stdout.write(String(Math.ceil(ms / 60000)));
-          ' "$plan")
-          if test "$minutes" -le "$MAX_LIVE_MINUTES"; then
-            npx --no -- flatline run --project live
-          else
-            note="The live run was left out, because its trials add up to $minutes minutes. To run it, raise MAX_LIVE_MINUTES and timeout-minutes in the workflow."
-            echo "::notice title=No live run::$note"
-            echo "$note" >> "$GITHUB_STEP_SUMMARY"
           fi
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
