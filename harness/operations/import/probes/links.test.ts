@@ -83,6 +83,14 @@ test.each([
     /several senders/,
   ],
   [
+    'equal rows that differ in a loss',
+    write(
+      'seq,sent_ms,arrived_ms',
+      ({ seq, link }) => `${seq},${1e4 * seq},${link === 2 && seq === 9 ? '' : 1e4 * seq}`,
+    ),
+    /several senders/,
+  ],
+  [
     'counters of their own',
     write('seq,time', ({ seq, at, link }) => `${seq + 500 * link},${stamp(at)}`),
     /several senders/,

@@ -12,7 +12,7 @@ import type { ProbeSeries } from './collector.ts';
 import { filterProbes, LOST, type ProbeColumns, sortProbes } from './columns.ts';
 import { measureInterval, measureSchedule, type SeriesInterval, unknownIntervalError } from './interval.ts';
 import { resolveRepeatedHours } from './local-times.ts';
-import { findRestarts } from './restarts.ts';
+import { findRestarts, repeatedNumbersError } from './restarts.ts';
 
 export interface NumberedSeries extends SeriesInterval {
   readonly probes: ProbeColumns;
@@ -52,7 +52,11 @@ export function numberProbes(
     );
     probes = sortProbes(probes, probes.incarnation, probes.seq, probes.latency);
   } else probes.incarnation.fill(0);
-  probes = dropContradictedLosses(probes);
+  const uncontradicted = dropContradictedLosses(probes);
+  // Senders that share their numbers and times look like duplicates, until one of them loses a heartbeat.
+  if (numbering === 'sender' && uncontradicted !== probes && duplicates > probes.time.length / 2)
+    throw repeatedNumbersError(job);
+  probes = uncontradicted;
   const interval = series.interval ?? micros / 1000;
   return { probes, interval, steps: probes.time.length - 1, duplicates, warnings };
 }

@@ -86,10 +86,7 @@ export function findRestarts(
     incarnation[row] = life;
   }
   if (disordered >= MIN_DISORDERED_ROWS && disordered > MAX_DISORDER_FRACTION * time.length)
-    throw new FlatlineError('invalid-file', 'the sequence numbers repeat, or do not rise with the times', {
-      where: job.file,
-      fix: `${SEVERAL_SENDERS_HINT}; ${ROUND_TRIP_HINT}`,
-    });
+    throw repeatedNumbersError(job);
   if (!(longestDowntime > 2 * interval)) return undefined;
   return `the sequence numbers show that a sender restarted, so its downtime of ${formatDuration(longestDowntime / 1000)} counts as a crash, and not as a gap`;
 }
@@ -111,6 +108,13 @@ function isRestart(seq: Float64Array, row: number, back: number, due: number): b
   if (!startsOver && !(back > MAX_OVERTAKING)) return false;
   const following = seq.subarray(row + 1, row + 1 + Math.min(MAX_CONFIRMING_ROWS, Math.ceil(back / 2)));
   return !following.some((number) => number > seq[row]! + back);
+}
+
+export function repeatedNumbersError({ file }: ConversionJob): Error {
+  return new FlatlineError('invalid-file', 'the sequence numbers repeat, or do not rise with the times', {
+    where: file,
+    fix: `${SEVERAL_SENDERS_HINT}; ${ROUND_TRIP_HINT}`,
+  });
 }
 
 function contradictionError(
