@@ -44,9 +44,17 @@ const MAX_HEADING_LEAD_MS: Ms = 1000;
 /** A host's own time that is further from its line's time is in another zone. No zones are closer than this. */
 const MAX_HOST_TIME_OFFSET_MS: Ms = 15 * MINUTE;
 const MAX_HEAD_LINES = 200;
+const MAX_REMEMBERED_TEXTS = 10_000;
+
+interface InterpretedText {
+  readonly parsed: readonly StatusReport[];
+  readonly hosts: HostsOnLine | undefined;
+  readonly fields: readonly StatusField[];
+}
 
 export class StatusLineParser {
   readonly #textHosts: TextHostFinder;
+  readonly #interpreted = new Map<string, InterpretedText>();
   /** Whether results usually stand below their time, so that a line with a time and any text may be a heading. */
   readonly #usesHeadings: boolean;
   readonly #clock: LineClock;
@@ -80,13 +88,10 @@ export class StatusLineParser {
     const own = this.#clock.read(line);
     // Taking the time out of a JSON line would leave no valid JSON.
     const text = own && !line.trimStart().startsWith('{') ? own.rest : line;
-    const parsed = parseStatusReports(text);
+    const { parsed, hosts, fields } = this.#interpret(text, source.text);
     const hasVerdict = parsed.some(({ outcome }) => outcome === 'up' || outcome === 'down');
     if (own) this.#endHeading(own);
-    const json = parseJsonOnLine(source.text);
-    const hosts = json ? findJsonHosts(json) : this.#textHosts.find(text + source.text.slice(MAX_LINE_CHARS));
     const time = own ?? this.#timeAbove;
-    const fields = listLineFields(text, json);
     const reports =
       hosts?.kind === 'results' ? hosts.results.map((result) => this.#parseHostResult(result)) : [];
     // A list of hosts without any result is a remark, such as the configuration at the start of a script.
@@ -135,6 +140,20 @@ export class StatusLineParser {
   end(): void {
     if (this.#possibleHeading) this.#emit(this.#possibleHeading);
     this.#possibleHeading = undefined;
+  }
+
+  /** Most lines repeat an earlier one apart from their time, so each text is interpreted only once. */
+  #interpret(text: string, wholeLine: string): InterpretedText {
+    const json = parseJsonOnLine(wholeLine);
+    const wholeText = text + wholeLine.slice(MAX_LINE_CHARS);
+    const interpret = (): InterpretedText => ({
+      parsed: parseStatusReports(text),
+      hosts: json ? findJsonHosts(json) : this.#textHosts.find(wholeText),
+      fields: listLineFields(text, json),
+    });
+    if (json || wholeText !== text) return interpret();
+    if (this.#interpreted.size === MAX_REMEMBERED_TEXTS) this.#interpreted.clear();
+    return this.#interpreted.getOrInsertComputed(text, interpret);
   }
 
   #parseHostResult(result: HostResult): StatusReport {
