@@ -49,6 +49,24 @@ test('with round trips, a kept count grows with a lost reply, but not with a lat
   ]);
 });
 
+test('rise=3 trusts a new or suspected peer at the third heartbeat in a row', () => {
+  const missed = createTestDetector('missed', { misses: 2, grace: '50ms', rise: 3 });
+  // One loss neither makes a trusted peer suspected, nor counts towards the run of a suspected one.
+  const heard = [0, 1, 2, 4, 7, 8, 10, 11, 12, 13];
+  const trusted = heard.filter((seq) => missed.heartbeat(100 * seq, seq, 100 * seq) > 100 * seq);
+  expect(trusted).toEqual([2, 4, 12, 13]);
+  expect(missed.heartbeat(1400, 14, 1400)).toBe(1650);
+});
+
+test('with rise, a pause of the observer postpones a deadline, but restores no trust', () => {
+  const params = missedDetector.params.parse({ mode: 'ping', misses: 2, grace: '30ms', rise: 2 });
+  const counter = missedDetector.create(params, { interval: 100, roundTrip: true });
+  counter.heartbeat(940, 0, 900);
+  expect(counter.stalled!(950, 990)).toBeLessThan(940);
+  counter.heartbeat(1040, 1, 1000);
+  expect(counter.stalled!(1050, 5000)).toBe(5130);
+});
+
 function createPingCounter(roundTrip: true | undefined) {
   const params = missedDetector.params.parse({ mode: 'ping', misses: 2, grace: '30ms' });
   return missedDetector.create(params, { interval: 100, roundTrip });
