@@ -239,6 +239,8 @@ function describeDataProblems(
     longestGap > 0 &&
       `Samples are missing for up to ${formatDurationCoarse(longestGap)}. Events in that time are still counted, unless a counter was reset.`,
     missing.length > 0 && `Missing metrics: ${missing.join(', ')}.`,
+    missing.some((name) => name.endsWith('_bucket')) &&
+      'If Prometheus stores native histograms, set always_scrape_classic_histograms: true for this scrape job.',
   ];
   return warnings.filter((warning) => warning !== false);
 }

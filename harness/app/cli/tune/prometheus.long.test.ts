@@ -248,13 +248,31 @@ test.each([
   [DUMP, /none of/],
   [total('', 3), /derived/],
   [total('prober_probe_total', 0.3), /derived/],
-  [WEEK.replace('{', '{"warnings":["a store is down"],'), /incomplete/],
 ])('file %# is refused with the command that saves a good one', async (content, message) => {
   await expect(recommendFromPrometheus({ prometheus: saved(content), system })).rejects.toMatchObject({
     code: 'invalid-file',
     message: expect.stringMatching(message),
     fix: expect.stringContaining('curl'),
   });
+});
+
+test('a response with a warning is refused, and the store is blamed', async () => {
+  const prometheus = saved(WEEK.replace('{', '{"warnings":["a store is down"],'));
+  await expect(recommendFromPrometheus({ prometheus, system })).rejects.toMatchObject({
+    code: 'invalid-file',
+    message: expect.stringContaining('incomplete: a store is down'),
+    fix: expect.stringContaining('stores'),
+  });
+});
+
+test('a counter without its classic histograms gets the advice to scrape them', async () => {
+  const samples = [0, 300_000].map((at) => [at, 1]);
+  const counter = { name: 'etcd_server_leader_changes_seen_total', labels: {}, samples };
+  const prometheus = saved(formatPrometheusApiResponse([counter]));
+  const { stdout } = await flatline(['tune', '--system', 'etcd', '--prometheus', prometheus], {
+    cwd: createTestFolder(),
+  });
+  expect(stdout).toContain('always_scrape_classic_histograms');
 });
 
 test.each([

@@ -23,13 +23,16 @@ export function responseTooLargeError(where: string): FlatlineError {
  */
 export function parsePrometheusSeries(input: string, where: string, fix: string): PrometheusSeries[] {
   const text = input.trim();
-  const invalid = (what: string): FlatlineError => new FlatlineError('invalid-file', what, { where, fix });
+  const invalid: Refusal = (what, ownFix = fix) =>
+    new FlatlineError('invalid-file', what, { where, fix: ownFix });
   if (text === '') throw invalid('expected a Prometheus response, but the input is empty');
   if (text.startsWith('<')) throw invalid('expected a Prometheus response, but got a web page');
   const series = /^[{[]/.test(text) ? parseApiResponses(text, invalid) : parseMetricsText(text);
   if (series) return series;
   throw invalid('this is neither a Prometheus API response nor /metrics output');
 }
+
+type Refusal = (what: string, fix?: string) => FlatlineError;
 
 interface ApiResponse {
   readonly status?: unknown;
@@ -54,10 +57,7 @@ export function extractQueryError(text: string): string | undefined {
 }
 
 /** Parses a text that holds either one API response, or one response per metric name. */
-function parseApiResponses(
-  text: string,
-  invalid: (what: string) => FlatlineError,
-): PrometheusSeries[] | undefined {
+function parseApiResponses(text: string, invalid: Refusal): PrometheusSeries[] | undefined {
   const seriesByResponse: PrometheusSeries[][] = [];
   const seen = new Set<string>();
   for (const document of splitJsonDocuments(text)) {
@@ -72,17 +72,17 @@ function parseApiResponses(
   return seriesByResponse.flat();
 }
 
-function parseApiResponse(
-  text: string,
-  invalid: (what: string) => FlatlineError,
-): PrometheusSeries[] | undefined {
+function parseApiResponse(text: string, invalid: Refusal): PrometheusSeries[] | undefined {
   const response = tryParseJson(text);
   if (!response) throw invalid('this JSON is malformed or truncated');
   if (response.status === 'error') throw invalid(`Prometheus rejected the query: ${String(response.error)}`);
   // Thanos and VictoriaMetrics return partial results when some of their stores are down.
   const [warning] = Array.isArray(response.warnings) ? response.warnings : [];
   if (response.isPartial === true || warning !== undefined)
-    throw invalid(`this response may be incomplete: ${String(warning ?? 'isPartial is set')}`);
+    throw invalid(
+      `this response may be incomplete: ${String(warning ?? 'isPartial is set')}`,
+      'query again when all stores behind the server are up',
+    );
   const result = response.data?.result;
   if (!Array.isArray(result) || !result.every((entry) => entry?.metric instanceof Object)) return undefined;
   return result.map(
