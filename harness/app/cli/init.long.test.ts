@@ -48,7 +48,7 @@ test('the cache key has a short hash of any arguments', async () => {
   const long = `crash -d ${'fixed:timeout=1s,check=5ms '.repeat(40)}`;
   expect(await hash(long)).toMatch(/^hash=[\da-f]{40}\n$/);
   expect(await hash(`${long} phi`)).not.toBe(await hash(long));
-  expect(runs.steps.find(({ uses }) => uses === 'actions/cache@v5').with.key).toContain(
+  expect(runs.steps.find(({ uses }) => uses === 'actions/cache@v6').with.key).toContain(
     'steps.run.outputs.hash',
   );
 });

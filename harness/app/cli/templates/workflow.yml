@@ -20,7 +20,7 @@ jobs:
           node-version: 26
       - run: npm ci
       # Caches Toxiproxy and the other programs that flatline installs. Caches are immutable, so the key includes the config file.
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: ~/.cache/flatline
           key: flatline-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('**/flatline.config.ts') }}

@@ -20,9 +20,9 @@ interface LogEntry {
 /** act itself stands in for actions/checkout. */
 const STAND_IN_ACTIONS = {
   'setup-node@v7/action.yml': defineAction('true'),
-  'cache@v5/action.yml': defineAction('true'),
-  'cache@v5/save/action.yml': defineAction('cp -a "$PATHS" "/cache/$KEY"'),
-  'cache@v5/restore/action.yml': defineAction(`
+  'cache@v6/action.yml': defineAction('true'),
+  'cache@v6/save/action.yml': defineAction('cp -a "$PATHS" "/cache/$KEY"'),
+  'cache@v6/restore/action.yml': defineAction(`
     test -e "/cache/$KEY" || exit 0
     cp -a "/cache/$KEY" "$PATHS"
     echo cache-hit=true >> "$GITHUB_OUTPUT"`),
