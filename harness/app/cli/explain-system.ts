@@ -80,6 +80,7 @@ export function collectSystemFacts({ written: name, system, values }: ResolvedSy
     meanDetection: figures.meanDetection,
     silence: figures.worstDetection,
     toleratedRoundTrip: figures.toleratedRoundTrip,
+    ...(figures.atMost && { atMost: figures.atMost }),
     assumptions: describeAssumptions(name, system, values),
     detector: `${model.use}:${paramAssignments.join(',')}`,
     file: file?.name,
@@ -91,6 +92,7 @@ export function collectSystemFacts({ written: name, system, values }: ResolvedSy
 }
 
 const VERIFICATION_NOTES: Readonly<Record<System['verified'], string>> = {
+  library: '',
   source: '',
   partly: ' (only partly checked against the source code)',
   'second-hand': ' (not checked against the source code)',

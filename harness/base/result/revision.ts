@@ -45,6 +45,21 @@ const ROW_REVISIONS: readonly AffectsRow[] = [
   // A count that outlives a reply counts failed probes, not empty slots.
   ({ detector, file, params }, { roundTrip }) =>
     detector === 'missed' && !file && params['reset'] !== 'on-success' && roundTrip === true,
+  // A paused peer must answer in time. The deadline of a model that waits for over an interval already said so.
+  ({ params, modelledSystem, interval = Infinity }, { roundTrip }) => {
+    const limit = (params['answerTimeout'] ?? params['cutoff']) as number | undefined;
+    return roundTrip === true && limit !== undefined && (modelledSystem === undefined || limit <= interval);
+  },
+  // A SWIM system tolerates only the pause that fails no probe.
+  ({ probe }) => probe !== undefined,
+  // Models that their naive timers contradicted, most of them only far from the defaults.
+  ({ modelledSystem: system = '', params, interval = 0 }) =>
+    system === 'kafka:quorum' ||
+    (system === 'scylladb:raft' && params['replyWait'] !== '0%:2') ||
+    (system === 'airflow:schedulers' && params['replyWait'] === '100%:2') ||
+    (system === 'nats' && params['maxRoundTrip'] !== undefined) ||
+    (system === 'rabbitmq:quorum-queues' && params['randomDelay'] === undefined) ||
+    (system.startsWith('corosync') && (params['timeout'] as number) < 3 * interval),
 ];
 
 /** Returns the field that a scenario stores beside its `revision`. */

@@ -1,6 +1,7 @@
 import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
 import { defineSystem, numberSetting, type System, secondsSetting } from './model/define.ts';
+import type { LinkTiming } from './model/link-timing.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
 const VERSION = 'apache-airflow-core 3.4.1, apache-airflow-task-sdk 1.4.1';
@@ -19,6 +20,16 @@ const schedulerKey = (name: string, formerName?: string) => ({
 const REQUEST_TIMEOUT_MS = 5000;
 /** A job's timestamp is visible when its UPDATE has returned, and its COMMIT has arrived. */
 const ROUND_TRIPS_UNTIL_COMMIT = 1.5;
+
+/**
+ * A scheduler's heartbeat takes four requests, and its interval starts after the second. Returns whichever of the two
+ * limits the round trip first.
+ */
+function describeSchedulerWait(interval: Ms, threshold: Ms): Pick<LinkTiming, 'waits' | 'requests'> {
+  const isIntervalFirst =
+    (threshold - interval) / (2 + ROUND_TRIPS_UNTIL_COMMIT) < threshold / (4 + ROUND_TRIPS_UNTIL_COMMIT);
+  return isIntervalFirst ? { waits: 'fixed-delay', requests: 2 } : { waits: 'fixed-rate', requests: 4 };
+}
 
 /**
  * Returns the shortest and the longest time from the last heartbeat until a task terminates itself because the
@@ -45,7 +56,7 @@ export default {
     protocol: 'heartbeat',
     // A heartbeat that fails is not retried, and the next one uses a new connection.
     transport: 'oneshot',
-    crash: { who: 'a worker', next: 'its tasks fail and are retried' },
+    crash: { who: 'a worker', watcher: 'the scheduler', next: 'its tasks fail and are retried' },
     settings: {
       task_instance_heartbeat_timeout: secondsSetting(
         '300s',
@@ -127,7 +138,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a worker', next: 'its tasks fail and are retried' },
+      crash: { who: 'a worker', watcher: 'the scheduler', next: 'its tasks fail and are retried' },
       settings: {
         scheduler_zombie_task_threshold: secondsSetting(
           '300s',
@@ -179,7 +190,11 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a scheduler', next: 'other schedulers adopt its tasks' },
+      crash: {
+        who: 'a scheduler',
+        watcher: 'the other schedulers',
+        next: 'other schedulers adopt its tasks',
+      },
       settings: {
         scheduler_health_check_threshold: secondsSetting(
           '30s',
@@ -203,8 +218,7 @@ export default {
       model: (values) => ({
         interval: values.scheduler_heartbeat_sec,
         deadlineFrom: 'timestamp',
-        waits: 'fixed-rate',
-        requests: 4,
+        ...describeSchedulerWait(values.scheduler_heartbeat_sec, values.scheduler_health_check_threshold),
         use: 'fixed',
         with: {
           timeout: values.scheduler_health_check_threshold,

@@ -68,6 +68,7 @@ export function defineAkkaClusterSystem(prefix: 'akka' | 'pekko', about: SystemM
     transport: 'stream',
     crash: {
       who: 'a node',
+      watcher: 'its peers',
       next: 'its shards and singletons move',
       takes: (detectionTime, _, values) => detectionTime() + computeHandoverDelay(values),
     },
@@ -211,7 +212,11 @@ function defineCrossDc(prefix: 'akka' | 'pekko', about: SystemMetadata): System 
     verified: 'source',
     protocol: 'probe',
     transport: 'stream',
-    crash: { who: 'a node', next: 'the other data center marks it unreachable' },
+    crash: {
+      who: 'a node',
+      watcher: 'nodes of the other data center',
+      next: 'the other data center marks it unreachable',
+    },
     settings: {
       'acceptable-heartbeat-pause': durationSetting(
         '10s',
@@ -255,7 +260,11 @@ function defineRemoteWatch(prefix: 'akka' | 'pekko', about: SystemMetadata): Sys
     verified: 'source',
     protocol: 'probe',
     transport: 'stream',
-    crash: { who: 'a node', next: 'its watchers are notified' },
+    crash: {
+      who: 'a node',
+      watcher: 'a node that watches one of its actors',
+      next: 'its watchers are notified',
+    },
     settings: {
       'acceptable-heartbeat-pause': durationSetting(
         '10s',

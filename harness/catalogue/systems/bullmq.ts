@@ -96,7 +96,11 @@ function defineWorkers(
     verified: 'source',
     protocol: 'lease',
     transport: 'stream',
-    crash: { who: 'a worker', next: 'another worker picks up its job' },
+    crash: {
+      who: 'a worker',
+      watcher: 'the other workers, through the lock of its job',
+      next: 'another worker picks up its job',
+    },
     settings: defineWorkerSettings(renewals),
     unmodelled: [
       unmodelledKey(

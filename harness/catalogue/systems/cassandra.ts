@@ -31,7 +31,7 @@ export default defineSystem({
   protocol: 'gossip',
   transport: 'stream',
   defaultNodes: 3,
-  crash: { who: 'a node', next: 'its peers mark it down' },
+  crash: { who: 'a node', watcher: 'its peers', next: 'its peers mark it down' },
   settings: {
     phi_convict_threshold: numberSetting(
       8,

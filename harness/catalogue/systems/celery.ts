@@ -38,7 +38,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a worker', next: 'its unacknowledged tasks are redelivered' },
+    crash: { who: 'a worker', watcher: 'RabbitMQ', next: 'its unacknowledged tasks are redelivered' },
     besides:
       'By default, tasks are acknowledged before they start, so a crash loses running tasks. With task_acks_late, they are redelivered.',
     settings: {
@@ -95,7 +95,11 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a worker', next: 'other workers report a missed heartbeat' },
+      crash: {
+        who: 'a worker',
+        watcher: 'the other workers',
+        next: 'other workers report a missed heartbeat',
+      },
       settings: {
         'heartbeat-interval': secondsSetting(
           '2s',
@@ -141,7 +145,11 @@ export default {
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
-      crash: { who: 'a worker', next: 'its task is redelivered' },
+      crash: {
+        who: 'a worker',
+        watcher: 'the other workers, through the age of its task',
+        next: 'its task is redelivered',
+      },
       redelivery: 'visibility_timeout',
       recognized: /^[^#\n]*broker(?:(?!backend|:\/\/)[^#\n])*?\b(?:rediss?|redis\+socket|sentinel):\/\//im,
       besides:

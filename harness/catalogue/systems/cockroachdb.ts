@@ -42,8 +42,10 @@ export default {
     transport: 'stream',
     crash: {
       who: 'a store',
+      watcher: 'the other stores',
       next: 'its leases move to other nodes',
       splitVote: RAFT_SPLIT_VOTE,
+      election: { roundTrips: 2 },
       // A lease moves with its Raft leadership, to whichever of two followers campaigns first.
       takes(detectionTime, luck) {
         const campaign = () => detectionTime() + luck() * MAX_CAMPAIGN_DELAY_MS;
@@ -97,7 +99,11 @@ export default {
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
-      crash: { who: 'a node', next: 'its leases move to other nodes' },
+      crash: {
+        who: 'a node',
+        watcher: 'its peers, through its liveness record',
+        next: 'its leases move to other nodes',
+      },
       log: logLines({
         suspicion: 'slow heartbeat took',
         suspect: [],
@@ -151,9 +157,12 @@ export default {
         COCKROACH_RAFT_TICK_INTERVAL: durationSetting('500ms', 'Length of a tick.'),
       },
       model: raftModel,
-      conditions: describeWriteConditions(raftModel),
-      limits: 'none',
-      note: 'The model covers ranges without leader leases. With them, Raft sends no heartbeats: once store liveness expires, a follower waits only for the jitter. Older versions have no setting for the jitter, which then equals the election timeout.',
+      conditions: { ...describeWriteConditions(raftModel), assumed: 'the range is awake, but has no writes' },
+      problem: (values) =>
+        values.COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS <= values.COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS
+          ? 'the election timeout must have more ticks than the heartbeat interval'
+          : undefined,
+      note: 'An idle range with an epoch lease quiesces, and node liveness then decides (see cockroachdb:node-liveness). With leader leases, Raft sends no heartbeats: once store liveness expires, a follower waits only for the jitter. Older versions have no setting for the jitter, which then equals the election timeout.',
     }),
     rpc: defineSystem({
       title: 'CockroachDB RPC heartbeat',
@@ -162,7 +171,11 @@ export default {
       verified: 'source',
       protocol: 'probe',
       transport: 'stream',
-      crash: { who: 'a node', next: 'its connections are closed' },
+      crash: {
+        who: 'a node',
+        watcher: 'a peer that has connected to it',
+        next: 'its connections are closed',
+      },
       settings: {
         COCKROACH_RPC_HEARTBEAT_TIMEOUT: durationSetting(
           '6s',

@@ -16,6 +16,7 @@ const CONSENSUS_PER_TOKEN_TIMEOUT = 1.2;
 const DEFAULT_RETRANSMITS = 4;
 /** MINIMUM_TIMEOUT in exec/totemconfig.c. */
 const MIN_RETRANSMIT_INTERVAL_MS = 30;
+const HOLD_PER_RETRANSMIT = 0.8;
 const BUSY_INTERVAL_MS = 100;
 const NOTE =
   'The model covers the time until the token is declared lost. By default, the nodes then need another 1.2 token timeouts to agree on a new membership. The model sends the token over two hops. All hops of a ring share one timeout, so a large ring with packet loss on every link loses its token more often.';
@@ -28,14 +29,17 @@ function defineCluster(title: string, nodes: number, size: 'default' | 'fixed'):
   const retransmitsPerTimeout = (values: SettingValues): number =>
     (values['token_retransmits_before_loss_const'] || DEFAULT_RETRANSMITS) + 0.2;
   // An idle ring passes the token on after 80% of the time between its retransmissions. The model uses the
-  // longer time, which decides how many losses the ring survives.
+  // longer time, unless both let the ring survive as many losses.
   const modelToken = (
     values: SettingValues,
     cluster: ModelledCluster,
     longestInterval: Ms,
   ): SystemDetectorModel => {
     const timeout = tokenTimeout(values, cluster);
-    const interval = Math.min(longestInterval, Math.floor(timeout / retransmitsPerTimeout(values)));
+    const retransmit = Math.floor(timeout / retransmitsPerTimeout(values));
+    const hold = HOLD_PER_RETRANSMIT * retransmit;
+    const addsChance = Math.floor(timeout / hold) > Math.floor(timeout / retransmit);
+    const interval = Math.min(longestInterval, addsChance ? retransmit : Math.floor(hold));
     return { interval, deadlineFrom: 'arrival', waits: 'fixed-delay', use: 'fixed', with: { timeout } };
   };
   return defineSystem({
@@ -47,6 +51,7 @@ function defineCluster(title: string, nodes: number, size: 'default' | 'fixed'):
     transport: 'oneshot',
     crash: {
       who: 'a node',
+      watcher: 'the other nodes of its ring',
       next: 'the cluster continues without it',
       // After the token timeout, the other nodes wait for the consensus timeout before they form a membership.
       takes: (detectionTime, _, { consensus }) =>

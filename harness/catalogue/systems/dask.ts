@@ -62,7 +62,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a worker', after: 'a hang', next: 'its tasks are rescheduled' },
+  crash: { who: 'a worker', watcher: 'the scheduler', after: 'a hang', next: 'its tasks are rescheduled' },
   settings: {
     [TTL]: durationSetting('5m', 'Time without a heartbeat before a worker is restarted or removed.', {
       tune: ['30s', '60s', '2m', '5m', '10m', '20m'],

@@ -60,8 +60,8 @@ function defineChecks(
     transport: 'stream',
     crash:
       kind === 'follower_check'
-        ? { who: 'a node', next: 'the cluster continues without it' }
-        : { who: 'the master', next: 'an election starts' },
+        ? { who: 'a node', watcher: 'the master', next: 'the cluster continues without it' }
+        : { who: 'the master', watcher: 'the other nodes', next: 'an election starts' },
     prefixes: ['es', 'persistent', 'transient'],
     settings: {
       [timeout!]: durationSetting('10s', 'Timeout of one check.', {

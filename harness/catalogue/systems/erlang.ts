@@ -29,7 +29,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a node', next: 'its peers mark it down' },
+  crash: { who: 'a node', watcher: 'its peers', next: 'its peers mark it down' },
   prefixes: ['kernel'],
   settings: {
     net_ticktime: secondsSetting(

@@ -9,11 +9,14 @@ import {
   type SettingValues,
   type System,
 } from './model/define.ts';
-import { describeIdleConditions } from './model/idle-ping.ts';
 import { modelEtcdServer } from './model/raft-ticks.ts';
+import { describeKeepaliveConditions, findKeepaliveTimeout } from './model/tcp-keepalive.ts';
 import { realEtcdSystem } from './run/etcd.ts';
 
 const VERSION = 'etcd v3.7.5';
+
+/** From client/pkg/transport/keepalive_listener.go. */
+const TCP_KEEPALIVE_IDLE_MS = 30_000;
 
 const raftModel = (values: SettingValues) =>
   modelEtcdServer(values['heartbeat-interval']!, values['election-timeout']!);
@@ -129,11 +132,12 @@ export default {
     grpc: defineSystem({
       title: 'etcd clients, gRPC keepalive',
       version: `${VERSION}, ${GRPC_VERSION}`,
-      source: 'server/embed/config.go, etcd.go; internal/transport/http2_server.go keepalive',
+      source:
+        'server/embed/config.go, etcd.go; client/pkg/transport/keepalive_listener.go; internal/transport/http2_server.go keepalive',
       verified: 'source',
       protocol: 'probe',
       transport: 'stream',
-      crash: { who: 'a client', next: 'its connection is closed' },
+      crash: { who: 'a client', watcher: 'the server', after: 'a hang', next: 'its connection is closed' },
       settings: {
         'grpc-keepalive-interval': durationSetting('2h', 'Idle time before the server sends a ping.', {
           tune: ['10s', '30s', '60s', '5m', '30m', '2h'],
@@ -144,7 +148,12 @@ export default {
         ),
       },
       model: keepaliveModel,
-      conditions: describeIdleConditions(keepaliveModel),
+      // etcd wraps its connections, so gRPC cannot give them a user timeout.
+      conditions: describeKeepaliveConditions(keepaliveModel, () => ({
+        idle: TCP_KEEPALIVE_IDLE_MS,
+        timeout: findKeepaliveTimeout(TCP_KEEPALIVE_IDLE_MS),
+      })),
+      note: 'An etcd that was built with Go 1.22 or older sends its TCP probes 30 s apart, and finds a dead host after 5 minutes.',
       warning: (values) => getShortKeepaliveWarning(values['grpc-keepalive-interval']),
     }),
   },

@@ -13,7 +13,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a TaskManager', next: 'its tasks are rescheduled' },
+  crash: { who: 'a TaskManager', watcher: 'the JobManager', next: 'its tasks are rescheduled' },
   settings: {
     'heartbeat.timeout': millisecondsSetting(
       '50s',

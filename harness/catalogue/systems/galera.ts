@@ -29,7 +29,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a node', next: 'the cluster continues without it' },
+  crash: { who: 'a node', watcher: 'its peers', next: 'the cluster continues without it' },
   settings: {
     'evs.suspect_timeout': durationSetting('5s', 'Time without a message before a node is suspected.', {
       tune: ['2s', '3s', '5s', '8s', '10s', '15s', '30s'],

@@ -5,7 +5,8 @@ import {
   type SettingValues,
   type SystemDetectorModel,
 } from './model/define.ts';
-import { describeIdleConditions, modelIdlePing } from './model/idle-ping.ts';
+import { modelIdlePing } from './model/idle-ping.ts';
+import { describeKeepaliveConditions, findKeepaliveTimeout, GO_KEEPALIVE } from './model/tcp-keepalive.ts';
 import { DISABLED, unmodelledKey } from './model/unmodelled.ts';
 
 /** The shortest keepalive time of a gRPC-Go server (server.go, KeepaliveParams). */
@@ -37,11 +38,12 @@ const names = {
 export default defineSystem({
   title: 'gRPC-Go servers, keepalive',
   version: GRPC_VERSION,
-  source: 'internal/transport/defaults.go, http2_server.go keepalive; server.go KeepaliveParams',
+  source:
+    'internal/transport/defaults.go, http2_server.go keepalive; server.go KeepaliveParams; Go’s net/dial.go',
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a client', next: 'its connection is closed' },
+  crash: { who: 'a client', watcher: 'the server', after: 'a hang', next: 'its connection is closed' },
   settings: {
     Time: durationSetting('2h', 'Idle time before the server sends a ping.', {
       tune: ['10s', '30s', '60s', '5m', '30m', '2h'],
@@ -61,7 +63,10 @@ export default defineSystem({
     ),
   ],
   model,
-  conditions: describeIdleConditions(model),
+  conditions: describeKeepaliveConditions(model, (values) => ({
+    idle: GO_KEEPALIVE.idle,
+    timeout: findKeepaliveTimeout(GO_KEEPALIVE.idle, values['Timeout']),
+  })),
   warning: ({ Time }) => getShortKeepaliveWarning(Time),
   libraries: [
     { used: /\bServerParameters\b|\bgrpc\.(?:aio\.)?server\(|ServerBuilder\b|new grpc\.Server\b/, names },
@@ -74,5 +79,5 @@ export default defineSystem({
           : 'This file configures a client. The server has its own keepalive settings and may close an unresponsive connection earlier',
     },
   ],
-  note: 'Clients send no pings by default. Timeout also becomes the socket’s TCP_USER_TIMEOUT, so a server that sends data to a failed host closes the connection after Timeout alone.',
+  note: 'Clients send no pings by default. Timeout also becomes the socket’s TCP_USER_TIMEOUT, so a server that sends data to a failed host closes the connection after Timeout alone. Up to a Timeout of 30 s, a single lost probe of Go’s TCP keepalive closes an idle connection.',
 });

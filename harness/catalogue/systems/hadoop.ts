@@ -17,7 +17,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a DataNode', next: 'its blocks are re-replicated' },
+    crash: { who: 'a DataNode', watcher: 'the NameNode', next: 'its blocks are re-replicated' },
     prefixes: ['hdfs', 'yarn', 'site'],
     settings: {
       'dfs.namenode.heartbeat.recheck-interval': millisecondsSetting(
@@ -61,7 +61,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a NodeManager', next: 'its containers are rescheduled' },
+      crash: { who: 'a NodeManager', watcher: 'the ResourceManager', next: 'its containers are rescheduled' },
       settings: {
         'yarn.nm.liveness-monitor.expiry-interval-ms': millisecondsSetting(
           '600s',

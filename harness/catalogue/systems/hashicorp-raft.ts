@@ -18,7 +18,7 @@ const NOTE =
 
 /** A follower refuses to vote while it still has a leader, so both survivors of three must time out. */
 const crash: CrashRecovery = {
-  ...recoveryByElection('the leader'),
+  ...recoveryByElection('the leader', { roundTrips: 2 }),
   takes: (detectionTime) => Math.max(detectionTime(), detectionTime()),
 };
 

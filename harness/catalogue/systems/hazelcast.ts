@@ -78,7 +78,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a member', next: 'its partitions move' },
+    crash: { who: 'a member', watcher: 'its peers', next: 'its partitions move' },
     settings: {
       'hazelcast.max.no.heartbeat.seconds': silence,
       'hazelcast.heartbeat.interval.seconds': interval,
@@ -129,7 +129,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a member', next: 'its partitions move' },
+      crash: { who: 'a member', watcher: 'its peers', next: 'its partitions move' },
       settings: {
         'hazelcast.max.no.heartbeat.seconds': silence,
         [`${PHI}.threshold`]: numberSetting(10, 'Suspicion level φ at which a member is suspected.', {

@@ -25,7 +25,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'token',
   transport: 'stream',
-  crash: { who: 'a node', next: 'its partitions move' },
+  crash: { who: 'a node', watcher: 'its neighbours in the ring', next: 'its partitions move' },
   settings: {
     failureDetectionTimeout: millisecondsSetting(
       '10s',

@@ -17,6 +17,7 @@ type SystemMetadata = Pick<System, 'title' | 'version' | 'source' | 'note'>;
 
 const crash: CrashRecovery = {
   who: 'a member',
+  watcher: 'its peers',
   next: 'the cluster continues without it',
   // After the suspicion, the final probe of VERIFY_SUSPECT2 adds 1 to 1.5 s.
   takes: (detectionTime, random) => detectionTime() + 1000 + 500 * random(),

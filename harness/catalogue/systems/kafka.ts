@@ -9,6 +9,8 @@ const GROUP = 'group.consumer';
 /** The defaults of a consumer's request.timeout.ms, and of controller.quorum.request.timeout.ms. */
 const REQUEST_TIMEOUT_MS = 30_000;
 const QUORUM_REQUEST_TIMEOUT_MS = 2000;
+/** How long the active controller holds a fetch if it has no news (KafkaRaftClient.java). */
+const MAX_FETCH_WAIT_MS = 500;
 
 const brokerFile = {
   name: 'server.properties',
@@ -98,6 +100,7 @@ const consumers = defineSystem({
   transport: 'stream',
   crash: {
     who: 'a consumer',
+    watcher: 'its group coordinator',
     next: 'its partitions are reassigned',
     // The other consumers learn of the rebalance with their next heartbeat.
     takes: (detectionTime, random, values) => detectionTime() + random() * values['heartbeat.interval.ms']!,
@@ -185,6 +188,7 @@ export default {
       transport: 'stream',
       crash: {
         who: 'a consumer',
+        watcher: 'its group coordinator',
         next: 'its partitions are reassigned',
         // The other consumers learn of the new assignment with their next heartbeat.
         takes: (detectionTime, random, values) =>
@@ -239,7 +243,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a broker', next: 'its partitions get new leaders' },
+      crash: { who: 'a broker', watcher: 'the active controller', next: 'its partitions get new leaders' },
       settings: {
         'broker.session.timeout.ms': millisecondsSetting(
           '9s',
@@ -290,7 +294,7 @@ export default {
       verified: 'source',
       protocol: 'probe',
       transport: 'stream',
-      crash: { who: 'the active controller', next: 'an election starts' },
+      crash: { who: 'the active controller', watcher: 'the other controllers', next: 'an election starts' },
       settings: {
         'controller.quorum.fetch.timeout.ms': millisecondsSetting(
           '2s',
@@ -308,12 +312,12 @@ export default {
           'Maximum backoff before a follower starts an election after the leader has resigned.',
         ),
       },
-      // Followers fetch continuously, and each fetch can wait for up to 500 ms.
+      // Followers fetch continuously, and the wait of a fetch counts towards its timeout.
       model: (values) => ({
-        interval: 500,
+        interval: MAX_FETCH_WAIT_MS,
         deadlineFrom: 'arrival',
         waits: 'fixed-delay',
-        maxRoundTrip: QUORUM_REQUEST_TIMEOUT_MS,
+        maxRoundTrip: QUORUM_REQUEST_TIMEOUT_MS - MAX_FETCH_WAIT_MS,
         use: 'fixed',
         with: { timeout: values['controller.quorum.fetch.timeout.ms'] },
       }),
@@ -328,7 +332,7 @@ export default {
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
-      crash: { who: 'a broker', next: 'its partitions get new leaders' },
+      crash: { who: 'a broker', watcher: 'ZooKeeper', next: 'its partitions get new leaders' },
       settings: {
         'zookeeper.session.timeout.ms': millisecondsSetting(
           '18s',

@@ -8,7 +8,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'oneshot',
-  crash: { who: 'the master', next: 'a backup takes over' },
+  crash: { who: 'the master', watcher: 'the backups', next: 'a backup takes over' },
   prefixes: ['vrrp', 'instance'],
   settings: {
     advert_int: secondsSetting('1s', 'Time between advertisements.', {

@@ -41,9 +41,11 @@ const plainLeaderElection = defineSystem({
   transport: 'stream',
   crash: {
     who: 'the leader',
+    watcher: 'the other replicas, through its lease',
     next: 'another replica takes over',
     needs: 'the API server',
-    // A standby acquires the lease in the poll that finds it expired.
+    // A standby acquires the lease in the poll that finds it expired, with an update after its read.
+    election: { roundTrips: 1 },
     takes: (detectionTime) => detectionTime(),
   },
   prefixes: ['leader', 'elect', 'election', 'manager', 'controller', 'operator'],
@@ -165,7 +167,7 @@ const nodes = defineSystem({
   verified: 'source',
   protocol: 'lease',
   transport: 'stream',
-  crash: { who: 'a node', next: 'it is marked NotReady' },
+  crash: { who: 'a node', watcher: 'the node lifecycle controller', next: 'it is marked NotReady' },
   prefixes: ['kube', 'controller', 'manager'],
   settings: {
     'node-monitor-grace-period': durationSetting(
@@ -303,7 +305,7 @@ export default {
       verified: 'source',
       protocol: 'probe',
       transport: 'oneshot',
-      crash: { who: 'a container', next: 'it restarts', after: 'a hang' },
+      crash: { who: 'a container', watcher: 'the kubelet', next: 'it restarts', after: 'a hang' },
       besides:
         'These times apply to a hung container. A container that exits is restarted without a probe. Stopping a hung container can add up to terminationGracePeriodSeconds. If a container is restarted during startup, add a startupProbe.',
       inUse: /\blivenessProbe\b/,
@@ -362,7 +364,7 @@ export default {
       verified: 'source',
       protocol: 'probe',
       transport: 'stream',
-      crash: { who: 'an API server', next: 'the connection to it is closed' },
+      crash: { who: 'an API server', watcher: 'the client', next: 'the connection to it is closed' },
       settings: {
         HTTP2_READ_IDLE_TIMEOUT_SECONDS: secondsSetting('30s', 'Idle time before the client sends a ping.'),
         HTTP2_PING_TIMEOUT_SECONDS: secondsSetting(

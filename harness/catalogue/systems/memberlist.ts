@@ -103,10 +103,10 @@ export function defineMemberlistSystem(profile: Profile): System {
       'config.go, state.go probe, probeNode, suspectNode; suspicion.go; util.go suspicionTimeout',
       embedder?.source ?? 'serf/config.go',
     ].join('; '),
-    verified: 'source',
+    verified: 'library',
     protocol: 'gossip',
     transport: 'oneshot',
-    crash: { who: 'a node', next: 'its peers declare it failed' },
+    crash: { who: 'a node', watcher: 'its peers', next: 'its peers declare it failed' },
     settings: {
       [names.multiplier]: numberSetting(
         multiplier,
@@ -133,25 +133,31 @@ export function defineMemberlistSystem(profile: Profile): System {
     model(values, cluster) {
       const probeInterval = values[names.interval]!;
       const nodes = Math.max(2, cluster.nodes);
+      const timeouts = listSuspicionTimeouts(values[names.multiplier]!, nodes).map(
+        (count) => count * probeInterval,
+      );
       const model = modelSuspicion({
         interval: probeInterval,
         probers: nodes - 1,
         order: 'shuffled',
         // Indirect probes and a probe over TCP use the rest of the interval.
         probeTimeout: probeInterval,
-        timeouts: listSuspicionTimeouts(values[names.multiplier]!, nodes).map(
-          (count) => count * probeInterval,
-        ),
+        timeouts,
         check: 0,
       });
+      const probe = {
+        timeout: probeInterval,
+        retryAfter: values[names.timeout]!,
+        fatalRoundTrip: timeouts.at(-1)!,
+      };
       // A probe blocks until its reply or the end of the interval.
-      return { ...model, waits: 'fixed-rate' };
+      return { ...model, waits: 'fixed-rate', probe };
     },
     warning: (values) =>
       values[names.timeout]! > values[names.interval]!
         ? `${names.timeout} is longer than ${names.interval}, so a node is suspected without any indirect probes`
         : undefined,
-    note: 'The model covers the time until the first node declares a failure. Probes come in random order, so the worst case is a p99.9. Beyond ten nodes, a suspicion lasts longer. Above a round trip of one probe interval, nodes keep suspecting the peer, which refutes each suspicion. The model overstates false positives under packet loss, because it omits indirect probes, the probe over TCP and refutation by gossip.',
+    note: 'The model covers the time until the first node declares a failure. Probes come in random order, so the worst case is a p99.9. Beyond ten nodes, a suspicion lasts longer.',
     ...(file && { file }),
     log: buildMembershipLog(pool),
     ...(run && { run }),

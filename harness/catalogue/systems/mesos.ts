@@ -8,7 +8,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'an agent', next: 'the master marks it unreachable' },
+  crash: { who: 'an agent', watcher: 'the master', next: 'the master marks it unreachable' },
   settings: {
     max_agent_ping_timeouts: numberSetting(
       5,

@@ -37,7 +37,8 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: recoveryByElection('the primary'),
+  // A dry run precedes the election.
+  crash: { ...recoveryByElection('the primary', { roundTrips: 2 }), watcher: 'the secondaries' },
   settings: {
     'settings.electionTimeoutMillis': millisecondsSetting(
       '10s',

@@ -30,7 +30,7 @@ export default {
     verified: 'source',
     protocol: 'lease',
     transport: 'stream',
-    crash: { who: 'a client', next: 'its allocations are rescheduled' },
+    crash: { who: 'a client', watcher: 'the leader of the servers', next: 'its allocations are rescheduled' },
     settings: {
       heartbeat_grace: durationSetting(
         '10s',

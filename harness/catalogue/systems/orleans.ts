@@ -9,7 +9,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a silo', next: 'another silo suspects it' },
+  crash: { who: 'a silo', watcher: 'other silos', next: 'another silo suspects it' },
   settings: {
     NumMissedProbesLimit: numberSetting(3, 'Number of missed probes before a silo is suspected.', {
       tune: [1, 2, 3, 4, 6, 8, 10],

@@ -39,8 +39,11 @@ export default defineSystem({
   transport: 'stream',
   crash: {
     who: 'the primary',
+    watcher: 'etcd or Consul, through its lock',
     next: 'a replica takes over',
     needs: 'etcd or Consul',
+    // A replica asks the others for their positions, and then creates the lock.
+    election: { roundTrips: 2 },
     // Within 1 to 4 s after the lease expires, the replicas compare their positions and one replica is
     // promoted.
     takes: (detectionTime, random) => detectionTime() + 1000 + 3000 * random(),
@@ -144,7 +147,7 @@ export default defineSystem({
   },
   besides:
     'If PostgreSQL crashes but Patroni keeps running, primary_start_timeout applies instead. If the failed host was also the etcd leader, the ttl starts again after etcd’s election.',
-  note: 'A leader that cannot renew its lock stops accepting writes before a replica is promoted. With failsafe_mode, it keeps accepting writes as long as all other members respond. If a watchdog is available, it resets a stalled leader 5 s before the lock expires.',
+  note: 'A leader that cannot renew its lock stops accepting writes before a replica is promoted. The tolerated round trip is for three members of etcd, which share retry_timeout: five tolerate three fifths of it. With failsafe_mode, it keeps accepting writes as long as all other members respond. If a watchdog is available, it resets a stalled leader 5 s before the lock expires.',
   file: {
     name: 'patroni.yml',
     format: 'yaml',

@@ -29,7 +29,11 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a node', next: 'its connection is closed' },
+      crash: {
+        who: 'a node',
+        watcher: 'the node at the other end of its connection',
+        next: 'its connection is closed',
+      },
       settings: {},
       unmodelled: [
         unmodelledKey('transport-failure-detector.heartbeat-interval', 'The model assumes 4 s', {

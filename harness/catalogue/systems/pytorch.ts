@@ -22,7 +22,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a node', next: 'it is removed from the rendezvous' },
+    crash: { who: 'a node', watcher: 'its peers', next: 'it is removed from the rendezvous' },
     settings: {
       keep_alive_max_attempt: numberSetting(3, 'Number of missed heartbeats before a node is removed.', {
         tune: [2, 3, 4, 6, 10, 20],
@@ -61,7 +61,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a replica', next: 'the cluster continues without it' },
+      crash: { who: 'a replica', watcher: 'the lighthouse', next: 'the cluster continues without it' },
       settings: {
         heartbeat_timeout_ms: millisecondsSetting(
           '5s',

@@ -99,7 +99,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a client', next: 'its messages are redelivered' },
+    crash: { who: 'a client', watcher: 'the broker', next: 'its messages are redelivered' },
     prefixes: ['rabbit', 'amqp', 'amqps', 'pyamqp'],
     settings: {
       heartbeat: secondsSetting(
@@ -143,7 +143,7 @@ export default {
       verified: erlang.verified,
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a node', next: 'its peers mark it down' },
+      crash: { who: 'a node', watcher: 'its peers', next: 'its peers mark it down' },
       settings: { net_ticktime: erlang.settings['net_ticktime']! },
       unmodelled: [
         unmodelledKey(
@@ -172,7 +172,11 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { ...recoveryByElection('a node'), next: 'its queues elect new leaders' },
+      crash: {
+        ...recoveryByElection('a node', { roundTrips: 2 }),
+        watcher: 'its peers',
+        next: 'its queues elect new leaders',
+      },
       settings: {
         [`${ATEN}.poll_interval`]: millisecondsSetting(
           '5s',
@@ -199,18 +203,21 @@ export default {
       },
       model(values) {
         const poll = values[`${ATEN}.poll_interval`]!;
+        const scale = values[`${ATEN}.scaling_factor`]!;
+        // A follower's election timeout outlasts the next poll, which cancels it if the node is back. With a scale
+        // of 1 or less, that poll can suspect the node as well.
+        const election = scale > 1 && { randomDelay: `${poll}ms:${poll + ELECTION_SPREAD_MS}ms` };
         return {
           interval: values[`${ATEN}.heartbeat_interval`]!,
           deadlineFrom: 'arrival',
           waits: 'never',
           use: 'aten',
           with: {
-            scale: values[`${ATEN}.scaling_factor`]!,
+            scale,
             theta: values[`${ATEN}.detection_threshold`]!,
             window: 1000,
             check: poll,
-            // A follower's election timeout outlasts the next poll, which cancels it if the node is back.
-            randomDelay: `${poll}ms:${poll + ELECTION_SPREAD_MS}ms`,
+            ...election,
           },
         };
       },

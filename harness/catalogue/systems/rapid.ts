@@ -10,7 +10,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a node', next: 'one of its observers reports it' },
+  crash: { who: 'a node', watcher: 'each of its observers', next: 'one of its observers reports it' },
   settings: {
     failureDetectorIntervalInMs: millisecondsSetting(
       '1s',

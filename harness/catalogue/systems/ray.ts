@@ -36,7 +36,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a node', next: 'its tasks are rescheduled' },
+  crash: { who: 'a node', watcher: 'the GCS', next: 'its tasks are rescheduled' },
   settings: {
     RAY_health_check_failure_threshold: numberSetting(
       5,

@@ -12,9 +12,12 @@ const redis = defineSystem({
   transport: 'stream',
   crash: {
     who: 'the master',
+    watcher: 'the Sentinels',
     next: 'a replica takes over',
     // sentinel.c, sentinelStartFailoverIfNeeded.
     splitVote: 'A split vote adds twice failover-timeout, which makes 6 min by default.',
+    // A Sentinel asks the others whether the master is down, and then for their votes.
+    election: { roundTrips: 2 },
     // The other Sentinels agree within a second, and one Sentinel starts the failover up to a second after
     // that.
     takes: (detectionTime, random) => detectionTime() + 1000 * (random() + random()),

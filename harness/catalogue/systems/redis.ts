@@ -64,7 +64,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'the master', next: 'its replicas drop the connection' },
+    crash: { who: 'the master', watcher: 'its replicas', next: 'its replicas drop the connection' },
     settings: {
       'repl-timeout': secondsSetting(
         '60s',
@@ -120,7 +120,7 @@ export default {
       verified: 'source',
       protocol: 'gossip',
       transport: 'stream',
-      crash: { who: 'a node', next: 'a peer marks it as possibly failing' },
+      crash: { who: 'a node', watcher: 'its peers', next: 'a peer marks it as possibly failing' },
       settings: {
         'cluster-node-timeout': millisecondsSetting(
           '15s',

@@ -12,7 +12,7 @@ export default {
     verified: 'source',
     protocol: 'probe',
     transport: 'stream',
-    crash: { who: 'a node', next: 'its peers mark it down' },
+    crash: { who: 'a node', watcher: 'its peers', next: 'its peers mark it down' },
     settings: {
       failure_detector_timeout_in_ms: millisecondsSetting(
         '20s',
@@ -60,7 +60,7 @@ export default {
       verified: 'source',
       protocol: 'probe',
       transport: 'stream',
-      crash: { who: 'a node', next: 'its peers mark it down' },
+      crash: { who: 'a node', watcher: 'its peers', next: 'its peers mark it down' },
       settings: {
         direct_failure_detector_ping_timeout_in_ms: millisecondsSetting(
           '600ms',
@@ -71,13 +71,15 @@ export default {
         const interval = 100;
         // The node is marked as down as soon as the last ping that could be answered within 2 s has failed.
         const timeout = 2000 - Math.max(0, interval - answerTimeout);
+        // The last ping is useless if less than a round trip is left, which costs up to a second one. Only a
+        // timeout of under half of the 2 s leaves time for a second ping.
+        const lastPing = 2 * answerTimeout < timeout && { replyWait: '0%:2' };
         return {
           interval,
           deadlineFrom: 'arrival',
           waits: 'fixed-rate',
           use: 'fixed',
-          // The last ping is useless if less than a round trip is left, which costs up to a second one.
-          with: { timeout, answerTimeout, replyWait: '0%:2' },
+          with: { timeout, answerTimeout, ...lastPing },
         };
       },
       limits: 'none',

@@ -7,7 +7,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a process', next: 'it is considered dead' },
+  crash: { who: 'a process', watcher: 'Redis, through the expiry of its key', next: 'it is considered dead' },
   besides:
     'With super_fetch (Sidekiq Pro), a later check for orphaned jobs requeues the jobs of dead processes. Without super_fetch, those jobs are lost.',
   settings: {},

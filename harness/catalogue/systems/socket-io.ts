@@ -27,7 +27,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a client', next: 'its connection is closed' },
+  crash: { who: 'a client', watcher: 'the server', next: 'its connection is closed' },
   settings: {
     pingTimeout: millisecondsSetting(
       '20s',

@@ -12,7 +12,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'an executor', next: 'its tasks are rescheduled' },
+  crash: { who: 'an executor', watcher: 'the driver', next: 'its tasks are rescheduled' },
   settings: {
     'spark.network.timeout': secondsSetting(
       '120s',

@@ -29,7 +29,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'gossip',
   transport: 'oneshot',
-  crash: { who: 'a node', next: 'its peers declare it dead' },
+  crash: { who: 'a node', watcher: 'its peers', next: 'its peers declare it dead' },
   settings: {
     'lifeguard.suspicionTimeoutMax': durationSetting(
       '10s',
@@ -73,12 +73,16 @@ export default defineSystem({
     // Suspicions expire on the tick that sends the pings. Another node's tick may come before the accuser's.
     const expiry = PING_TIMEOUT_MS + timeouts.at(-1)!;
     const accuserTick = findTickAfter(expiry, interval, probers);
+    // On a slow link, failed pings slow the ticks on which a suspicion expires.
+    const slowestTick = (1 + MAX_LOCAL_HEALTH_MULTIPLIER) * interval;
+    const probe = { timeout: PING_TIMEOUT_MS, fatalRoundTrip: timeouts.at(-1)! + slowestTick };
     if (probers === 1)
       return {
         interval,
         deadlineFrom: 'probe',
         waits: 'never',
-        maxRoundTrip: timeouts.at(-1)!,
+        maxRoundTrip: PING_TIMEOUT_MS,
+        probe,
         use: 'fixed',
         with: { timeout: interval + accuserTick, ...FROM_PROBE_TO_ARRIVAL },
       };
@@ -90,12 +94,11 @@ export default defineSystem({
       timeouts,
       check: accuserTick - expiry,
     });
-    // On a slow link, failed pings slow the ticks on which a suspicion expires.
-    return { ...model, with: { ...model.with, ...FROM_PROBE_TO_ARRIVAL } };
+    return { ...model, probe, with: { ...model.with, ...FROM_PROBE_TO_ARRIVAL } };
   },
   problem: (values) =>
     values['lifeguard.suspicionTimeoutMax'] < values['lifeguard.suspicionTimeoutMin']
       ? 'suspicionTimeoutMax must not be shorter than suspicionTimeoutMin'
       : undefined,
-  note: 'The model covers the time until the first node declares a failure, and its worst case is a p99.9. Each node that confirms a suspicion shortens it, so a cluster of five is faster than one of three. The model overstates false positives under packet loss, because it omits refutation by gossip.',
+  note: 'The model covers the time until the first node declares a failure, and its worst case is a p99.9. Each node that confirms a suspicion shortens it, so a cluster of five is faster than one of three.',
 });

@@ -41,6 +41,7 @@ export function modelSuspicion(suspicion: Suspicion): SystemDetectorModel {
     interval,
     deadlineFrom: 'probe',
     waits: 'never',
+    maxRoundTrip: probeTimeout,
     use: 'fixed',
     with: { timeout, randomDelay: tabulateWait(JSON.stringify(suspicion)), firstProbes: `${probeTimeout}ms` },
   };

@@ -27,7 +27,8 @@ function modelRingpop(nodes: number): SystemDetectorModel {
     interval: PROTOCOL_PERIOD_MS,
     deadlineFrom: 'probe',
     waits: 'fixed-rate',
-
+    maxRoundTrip: PING_TIMEOUT_MS,
+    probe: { timeout: probes * PING_TIMEOUT_MS, fatalRoundTrip: SUSPECT_PERIOD_MS },
     use: 'fixed',
     with: {
       timeout: PROTOCOL_PERIOD_MS + probes * PING_TIMEOUT_MS + SUSPECT_PERIOD_MS,
@@ -45,7 +46,7 @@ export default {
     verified: 'source',
     protocol: 'gossip',
     transport: 'stream',
-    crash: { who: 'a host', next: 'a peer declares it faulty' },
+    crash: { who: 'a host', watcher: 'its peers', next: 'a peer declares it faulty' },
     settings: {},
     defaultNodes: 4,
     model: (_, { nodes }) => modelRingpop(nodes),
@@ -60,7 +61,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a worker', next: 'its activity is retried' },
+      crash: { who: 'a worker', watcher: 'the server', next: 'its activity is retried' },
       settings: {
         HeartbeatTimeout: durationSetting(
           '30s',

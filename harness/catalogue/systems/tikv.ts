@@ -106,7 +106,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a store', next: 'PD marks it disconnected' },
+      crash: { who: 'a store', watcher: 'PD', next: 'PD marks it disconnected' },
       settings: { 'raftstore.pd-store-heartbeat-tick-interval': heartbeats },
       model: (values) => ({
         interval: values['raftstore.pd-store-heartbeat-tick-interval'],
@@ -125,7 +125,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a store', next: 'PD re-replicates its data' },
+      crash: { who: 'a store', watcher: 'PD', next: 'PD re-replicates its data' },
       settings: {
         'schedule.max-store-down-time': durationSetting(
           '30m',

@@ -94,7 +94,7 @@ export default {
     verified: 'source',
     protocol: 'probe',
     transport: 'stream',
-    crash: { who: 'a server', next: 'the leader drops it' },
+    crash: { who: 'a server', watcher: 'the leader', next: 'the leader drops it' },
     prefixes: ['zoo', 'zk'],
     settings: {
       syncLimit: numberSetting(5, 'Number of ticks without a response before a server is dropped.', {
@@ -149,7 +149,7 @@ export default {
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
-      crash: { who: 'a client', next: 'its session expires' },
+      crash: { who: 'a client', watcher: 'the leader of the servers', next: 'its session expires' },
       settings: {
         tickTime: millisecondsSetting(
           '2s',

@@ -45,10 +45,10 @@ export const EXEMPTIONS: readonly Exemption[] = [
 /** Returns on which side of the model's range a detection time lies. A node that was never suspected is late. */
 export function findSideOfRange(
   noticed: Ms | undefined,
-  { toleratedPause, worstDetection }: ModelFigures,
+  { toleratedPause, worstDetection, atMost }: ModelFigures,
 ): Exemption['side'] | 'within' {
   if (noticed === undefined || noticed > (1 + MARGIN) * worstDetection) return 'late';
-  return noticed < (1 - MARGIN) * toleratedPause ? 'early' : 'within';
+  return noticed < (1 - MARGIN) * (atMost?.pause ?? toleratedPause) ? 'early' : 'within';
 }
 
 export function findExemption(

@@ -1,30 +1,37 @@
 /** Generates docs/evidence/models.md. */
 import { systems } from '../../catalogue/systems/index.ts';
-import type { System } from '../../catalogue/systems/model/define.ts';
+import { findEvidence } from '../../catalogue/systems/model/scope.ts';
 import { EXEMPTIONS } from '../failovers/model-range.ts';
-import { FAILOVER_SYSTEM_NAMES } from '../failovers/products.ts';
 import { inlineCode, renderBulletList, renderMarkdownTable, renderReferencePage } from './markdown.ts';
-
-type Verification = 'measured' | 'from source' | 'second-hand';
 
 export function renderModelEvidencePage(): string {
   const models = Object.entries(systems).map(([name, system]) => ({
     name,
-    verification: classify(name, system),
+    verification: findEvidence(system),
     source: `${system.version}; ${system.source}`,
   }));
-  const count = (kind: Verification): number =>
-    models.filter(({ verification }) => verification === kind).length;
+  const count = (kind: string): number => models.filter(({ verification }) => verification === kind).length;
   const groups = Map.groupBy(models, ({ verification, source }) => `${verification} ${source}`);
   return renderReferencePage('Verification of models', [
-    `How each of the ${models.length} [built-in models](../reference/systems.md) was verified.`,
+    `What each of the ${models.length} [built-in models](../reference/systems.md) was held to.`,
     renderBulletList([
-      `**From source** (${count('from source')}): the system's timers were read in the cited files, by a language model, and rewritten naively in \`harness/dev/system-timers/\`. The model's tolerated pause, mean and worst detection are within 10% of theirs, at the defaults and at one other setting, and so is its tolerated round trip. The first three also hold at a delay of a tenth of the timeout, or a quarter of the tolerated round trip if that is less. Only \`orleans\` then overstates detection, by up to one probe. The timers lose no message.`,
-      `**Measured** (${count('measured')}): as above, and the [measured detection times](../failovers.md) of the real system lie within 10% of the model's range. Nightly, the real system is also paused for lengths that the model never, mostly and always suspects, under writes if it has a client. Pekko then has a window of five heartbeats, so that its φ forgets each pause. etcd and Redis Sentinel also get a slow link, with Reno as congestion control.`,
-      `**Second-hand** (${count('second-hand')}): some of the defaults or timers come from documents. The naive timers follow those documents.`,
+      `**Source** (${count('source')}): the system's timers were read in the cited files, by a language model, and rewritten naively in \`harness/dev/system-timers/\`. The model's tolerated pause, mean and worst detection and tolerated round trip are within 10% of theirs: at the defaults, and with a drawn setting 1.5 to 4 times higher and lower. The first three also hold on a slow link, where only \`orleans\` overstates detection. At some settings, \`grpc\`, \`hashicorp-raft\`, \`nats\` and \`swift-cluster-membership\` err further, to the safe side. The rewrites lose no message, and their gossip takes no time.`,
+      `**Library** (${count('library')}): as above. Nightly, memberlist 0.7.0 also runs in virtual time, and fails no probe within the tolerated pause, outage and round trip. \`memberlist\` itself is also measured as a product.`,
+      `**Product** (${count('product')}): as the first, and the [measured detection times](../failovers.md) of the real system lie within 10% of the model's range. Nightly, the real system is also paused for lengths that the model never, mostly and always suspects, under writes if it has a client. Pekko then has a window of five heartbeats, so that its φ forgets each pause. etcd and Redis Sentinel also get a slow link, with Reno as congestion control.`,
     ]),
+    '## Independent samples',
+    'A rewrite shares the assumptions of its model, so it finds slips, but no misreading. These samples were drawn before they were read, and measured before their fixes. Most figures were read from upstream source, and some were run. They are model-labelled.',
     renderMarkdownTable(
-      ['model', 'verified', 'source'],
+      ['version', 'compared', 'models with a figure over 10% wrong'],
+      [
+        ['0.10.0', 'detection time and tolerated pause', '12 of 26'],
+        ['0.11.0', 'the same, at the defaults', '0 of 12; 2 of 12 at another setting'],
+        ['0.12.0', 'also the tolerated outage and round trip, at two settings', '6 of 10'],
+      ],
+    ),
+    '## Sources',
+    renderMarkdownTable(
+      ['model', 'held to', 'source'],
       [...groups.values()].map((group) => [
         group.map(({ name }) => inlineCode(name)).join(', '),
         group[0]!.verification,
@@ -38,9 +45,4 @@ export function renderModelEvidencePage(): string {
       EXEMPTIONS.map(({ system, side, cause }) => [inlineCode(system), side, cause]),
     ),
   ]);
-}
-
-function classify(name: string, { verified }: System): Verification {
-  if (verified !== 'source') return 'second-hand';
-  return FAILOVER_SYSTEM_NAMES.includes(name) ? 'measured' : 'from source';
 }

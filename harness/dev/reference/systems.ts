@@ -13,6 +13,7 @@ export function renderSystemsPage(): string {
       'A model [brings its own heartbeats](running.md#models-in-a-run) to a run, and keeps its times unless you write `scale=`.',
       '*Tolerated pause* is the longest pause that never causes a false positive, and *worst detection* the longest time from a silent failure, which closes no connection, until the peer is suspected. Both assume that all earlier heartbeats were on time.',
       'The [*tolerated round trip*](../concepts.md) is that of an established link between the peer and all other nodes. Connecting or electing a leader can need a faster one.',
+      '`≥` marks a system that survives longer faults only [if gossip is fast enough](running.md#models-in-a-run).',
       'A model that names a number of nodes has a variant for every size, such as `memberlist:100-nodes`.',
       'The [evidence](../evidence/models.md) says how each model was verified.',
       '*Program* is what `flatline run --system` starts. If the program is missing, flatline installs the listed version.',

@@ -8,8 +8,6 @@ export interface SystemTimers {
   readonly models: readonly string[];
   /** For a state that the model does not assume: its `when`. */
   readonly when?: string;
-  /** Other values for some settings, which must move the figures. Empty for a model without settings. */
-  readonly otherValues: SettingValues;
   /** For a model that depends on the size of the cluster: another size. */
   readonly otherNodes?: number;
   /** The time until an adaptive detector has settled (default: twice the worst detection time). */
@@ -20,6 +18,8 @@ export interface SystemTimers {
   readonly hasRarePause?: true;
   /** Why the model's detection times on a slow link are too long. They are then held to be no shorter. */
   readonly overstatesAtDelay?: string;
+  /** Returns whether these values are among those at which the model errs on the safe side by over 10%. */
+  isPessimisticAt?(values: SettingValues): boolean;
   /** Starts the timers. The values of durations are in milliseconds. */
   start(world: World, values: SettingValues, nodes: number): void;
 }

@@ -1,6 +1,7 @@
 /** What `flatline tune` answers without a trace, as plain JSON. All times are in milliseconds. */
 import type { Ms, Transport } from '../../base/model/cluster.ts';
 import type { HeartbeatExchange } from '../../base/model/exchange.ts';
+import type { ElectionOutlook, ToleranceCeilings } from '../../catalogue/systems/model/tolerance.ts';
 
 export const SETTINGS_COMPARISON_SCHEMA = 'flatline-settings/1';
 
@@ -18,8 +19,11 @@ export interface SettingsComparison {
   readonly network?: { readonly roundTrip: Ms };
   /** The settings, in the order in which they were written. */
   readonly settings: readonly ComparedSetting[];
-  /** `'fail'` if the last setting expires without a fault, or breaks its system's rule for the round trip. */
-  readonly verdict: 'pass' | 'fail';
+  /**
+   * `'fail'` if the last setting expires without a fault, can elect no successor, or breaks its system's rule for the
+   * round trip. `'inconclusive'` if chance decides whether it works at this round trip.
+   */
+  readonly verdict: 'pass' | 'fail' | 'inconclusive';
 }
 
 export interface ComparedSetting extends SettingFigures {
@@ -29,6 +33,8 @@ export interface ComparedSetting extends SettingFigures {
   readonly name: string;
   /** What a model assumes, such as `with 5 nodes`. */
   readonly assumes: readonly string[];
+  /** For a model: who watches whom, and what the model was held to. */
+  readonly scope?: string;
   /** The shortest timeout that the system's makers allow at this round trip. Only set if this one is shorter. */
   readonly breaksRule?: { readonly setting: string; readonly least: Ms };
   readonly warnings: readonly string[];
@@ -39,14 +45,21 @@ export interface SettingFigures extends HeartbeatExchange {
   readonly interval: Ms;
   readonly transport: Transport;
   readonly detection: { readonly mean: Ms; readonly worst: Ms };
-  /** The longest time until a system has recovered, if that is longer than the detection. */
+  /** The longest and the mean time until a system has recovered, if that is not the detection time. */
   readonly failover?: Ms;
+  readonly meanFailover?: Ms;
+  /** For a detector: the heartbeats in a row that restore its trust, and the longest time until they have arrived. */
+  readonly recovery?: { readonly heartbeats: number; readonly worst: Ms };
   readonly pause: Ms;
   /** A model has only its own transport. The figure for a stream is safe, but a longer outage may pass too. */
   readonly outage: Partial<Record<Transport, Ms>>;
   /** For a lease: how long its store may refuse connections. */
   readonly refusal?: Ms;
   readonly toleratedRoundTrip: Ms | 'any';
+  /** Set if the tolerances are lower bounds, because a longer fault needs a refutation by gossip. */
+  readonly atMost?: ToleranceCeilings;
+  /** Set if a candidate for leader gives up when its votes are late. */
+  readonly election?: ElectionOutlook;
   /** The lost heartbeats in a row that it survives. Absent if they are retransmitted or retried. */
   readonly losses?: number;
   /** Whether it expires just as a heartbeat is due. */
@@ -62,7 +75,14 @@ export interface SettingFigures extends HeartbeatExchange {
   readonly falsePositives: readonly FalsePositivesAtLoss[];
   /** The points of the chart, which always has the usual loss rates. */
   readonly curve: readonly FalsePositivesAtLoss[];
-  readonly uncalculated?: 'no margin' | 'never forgets' | 'retries' | 'too far';
+  readonly uncalculated?:
+    | 'no margin'
+    | 'never forgets'
+    | 'gets stricter'
+    | 'gossip'
+    | 'retries'
+    | 'too far'
+    | 'may be too far';
 }
 
 export interface FalsePositivesAtLoss {

@@ -132,7 +132,7 @@ test('advises no patience that the system would ignore', async () => {
 
 test.each([
   'redis:repl-timeout=5s',
-  'cockroachdb:raft:COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS=2',
+  'cockroachdb:raft:COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS=3',
   'bullmq:bull:lockRenewTime=30s',
   'tikv:store-disconnected:raftstore.pd-store-heartbeat-tick-interval=60s',
 ])('fails a timeout that is over before the next heartbeat (%s)', async (system) => {

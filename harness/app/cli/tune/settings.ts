@@ -76,6 +76,7 @@ async function showAnswer(
   await publishTuneReport(report, ['json', 'html'], output);
   const { terminal } = output;
   if (report.result.verdict === 'fail') terminal.exitCode = EXIT_CODES.failed;
+  else if (report.result.verdict === 'inconclusive') terminal.exitCode = EXIT_CODES.inconclusive;
   else if (targets.length > 0) {
     terminal.log(`--target needs a trace, so it is inconclusive (exit code ${EXIT_CODES.inconclusive})`);
     terminal.exitCode = EXIT_CODES.inconclusive;

@@ -64,6 +64,12 @@ test.each([
   ['--system etcd --network 155ms', 1],
   ['--system nomad:servers --network 800ms', 1],
   ['-d missed:3,mode=ping,grace=1s,answerTimeout=1s --interval 5s --round-trip --network 1.1s', 1],
+  ['--system nats:jetstream --network 2s', 0],
+  ['--system nats:jetstream --network 6s', 2],
+  ['--system nats:jetstream --network 12s', 1],
+  ['--system consul --network 900ms', 0],
+  ['--system consul --network 3s', 2],
+  ['--system consul --network 5s', 1],
   ['--system kafka --target false_positive_rate<1/d', 2],
   ['--system etcd:election-timeout=200', 64],
   ['-d fixed:3s', 64],
@@ -88,6 +94,7 @@ test.each([
   ['-d phi --interval 1s', 'no margin'],
   ['-d increasing:3.5s --interval 1s', 'never forgets'],
   ['--system patroni', 'retries'],
+  ['--system consul', 'gossip'],
 ])('%s has no steady rate', async (command, uncalculated) => {
   expect((await tune(command, '--json')).json.settings[0]).toMatchObject({
     uncalculated,
@@ -126,4 +133,48 @@ test('a detector without a margin is not blamed for the round trip', async () =>
 test('--interval may repeat the interval of a model, but not change it', async () => {
   expect((await tune('-d system:kubernetes:node --interval 10s')).exitCode).toBe(0);
   expect((await tune('-d system:kubernetes:node --interval 5s')).exitCode).toBe(64);
+});
+
+test('a detector that fails without any delay is not blamed for the round trip', async () => {
+  const { text } = await tune('-d missed:1,mode=ping,grace=0s --interval 1s --round-trip');
+  expect(text).not.toContain('does not tolerate a round trip');
+});
+
+test('a SWIM system claims only the faults that fail no probe', async () => {
+  const { json, text } = await tune('--system consul');
+  expect(json.settings[0]).toMatchObject({
+    pause: 1000,
+    outage: { oneshot: 500 },
+    toleratedRoundTrip: 1000,
+    atMost: { outage: 4000, roundTrip: 4000 },
+  });
+  expect(text).toContain('tolerated round trip ≥ 1 s');
+});
+
+test('a failover includes the votes of its election, in every state', async () => {
+  const near = await tune('--system nats:jetstream');
+  const far = await tune('--system nats:jetstream --network 2s');
+  // The last heartbeat takes half a round trip, and the vote a whole one.
+  expect(far.json.settings[0].failover - near.json.settings[0].failover).toBe(3000);
+  const findOtherState = ({ text }) => Number(/continuous.*?worst case (\d+) s/.exec(text)[1]);
+  expect(findOtherState(far) - findOtherState(near)).toBe(3);
+});
+
+test('gRPC finds a dead host long before a frozen process', async () => {
+  const { json, text } = await tune('--system grpc');
+  expect(json.settings[0]).toMatchObject({ detection: { worst: 7_220_000 }, outage: { stream: 0 } });
+  expect(text).toMatch(/host is unreachable.*?worst case 30 s/);
+});
+
+test('each model says who watches whom, and what it was held to', async () => {
+  const { text } = await tune('--system etcd --system consul --system kafka');
+  expect(text).toContain('The leader is watched by its followers. The model was held to the real product.');
+  expect(text).toContain('held to the real library');
+  expect(text).toContain('held to a reading of its source only');
+});
+
+test('the time to recover is shown if one heartbeat does not restore trust', async () => {
+  const { text } = await tune('-d missed:3,rise=1|3 --interval 10s');
+  expect(text).toContain('recovery, worst 10 s 30 s');
+  expect((await tune('-d missed:3 --interval 10s')).text).not.toContain('recovery');
 });

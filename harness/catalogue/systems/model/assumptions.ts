@@ -10,8 +10,9 @@ export type FiguresFormatter = (system: System) => string;
 export function formatModelFigures(figures: ModelFigures): string {
   const { toleratedPause, meanDetection, worstDetection, toleratedRoundTrip } = figures;
   const detection = `mean detection ${formatDuration(meanDetection)}, worst ${formatDuration(worstDetection)}`;
-  const roundTrip = `tolerated round trip ${formatToleratedRoundTrip(toleratedRoundTrip)}`;
-  return `tolerated pause ${formatDuration(toleratedPause)}, ${detection}, ${roundTrip}`;
+  const bound = figures.atMost ? 'at least ' : '';
+  const roundTrip = `tolerated round trip ${bound}${formatToleratedRoundTrip(toleratedRoundTrip)}`;
+  return `tolerated pause ${bound}${formatDuration(toleratedPause)}, ${detection}, ${roundTrip}`;
 }
 
 /** Returns the size and the state that a model assumes, as in `with 5 nodes` or `if the client is idle`. */

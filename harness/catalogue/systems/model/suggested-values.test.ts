@@ -113,6 +113,12 @@ const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
         v['COCKROACH_STORE_LIVENESS_HEARTBEAT_INTERVAL']!,
     ],
   ],
+  'cockroachdb:raft': [
+    [
+      'raft.go, Config.validate',
+      (v) => v['COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS']! > v['COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS']!,
+    ],
+  ],
   'cockroachdb:node-liveness': [
     [
       'renewed at half of its duration, and useless max-offset before its end',

@@ -3,7 +3,7 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import { getLongestInterval } from '../../../base/model/exchange.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { minOverRandomTiming } from './random-timing.ts';
-import { createTimeoutSampler, type Watcher } from './watcher.ts';
+import { createTimeoutSampler, getLongestAcceptedDelay, type Watcher } from './watcher.ts';
 
 /**
  * The longest steady round trip that causes no false positive, on a link that is already established. A sudden
@@ -13,6 +13,8 @@ export type ToleratedRoundTrip = Ms | 'any';
 
 /** A judgement call: a detector that survives a round trip of this many timeouts does not time the link. */
 const MAX_TIMEOUTS_PER_ROUND_TRIP = 100;
+/** The probes come within a millionth of an interval of a tie, which must count as one. */
+const MIN_MARGIN_FRACTION = 2e-6;
 
 /**
  * @param watchers all must trust the peer: a detector, or the observer and the holder of a lease
@@ -35,21 +37,23 @@ export function formatToleratedRoundTrip(roundTrip: ToleratedRoundTrip): string 
 
 /** Returns the round trip above which a wrapper ignores the heartbeats. */
 function getReplyLimit({ params, roundTrip }: Watcher): Ms {
-  const read = (name: string): Ms => (params[name] as Ms | undefined) ?? Number.POSITIVE_INFINITY;
-  const longestDelay = Math.min(read('answerTimeout'), read('cutoff'));
-  return roundTrip ? Math.min(longestDelay, read('maxRoundTrip')) : 2 * longestDelay;
+  const { maxRoundTrip = Infinity }: { maxRoundTrip?: Ms } = params;
+  const longestDelay = getLongestAcceptedDelay(params);
+  return roundTrip ? Math.min(longestDelay, maxRoundTrip) : 2 * longestDelay;
 }
 
 /** Returns the round trip from which a timeout can expire before the next heartbeat arrives. */
 function searchLimit(watcher: Watcher): Ms {
   const getTimeout = (roundTrip: Ms): Ms => minOverRandomTiming(createTimeoutSampler(watcher, roundTrip));
   const survives = (roundTrip: Ms): boolean => getTimeout(roundTrip) > getLongestInterval(watcher);
-  const calmTimeout = getTimeout(0);
-  if (!(calmTimeout > getLongestInterval(watcher))) return 0;
-  const ceiling = MAX_TIMEOUTS_PER_ROUND_TRIP * calmTimeout;
+  const hasMargin = (roundTrip: Ms): boolean =>
+    getTimeout(roundTrip) > getLongestInterval(watcher) * (1 + MIN_MARGIN_FRACTION);
+  if (!hasMargin(0)) return 0;
+  const ceiling = MAX_TIMEOUTS_PER_ROUND_TRIP * getTimeout(0);
   let survived: Ms = 0;
   // A count of unanswered pings is closest to its limit if each reply comes just before the next ping.
   let failed: Ms = watcher.interval * (1 - 1e-6);
+  if (survives(failed) && !hasMargin(failed)) return watcher.interval;
   for (; survives(failed); failed *= 32) {
     if (!(failed < ceiling)) return Number.POSITIVE_INFINITY;
     survived = failed;

@@ -84,11 +84,6 @@ const HAZELCAST_PHI = 'hazelcast.heartbeat.phiaccrual.failuredetector';
 export default [
   {
     models: ['akka', 'pekko'],
-    otherValues: {
-      'heartbeat-interval': 2000,
-      'min-std-deviation': 500,
-      'unreachable-nodes-reaper-interval': 3000,
-    },
     start(world, values) {
       const interval = values['heartbeat-interval']!;
       const monitor = createPhiMonitor(world, {
@@ -102,7 +97,6 @@ export default [
   },
   {
     models: ['akka:remote-watch', 'pekko:remote-watch'],
-    otherValues: { 'acceptable-heartbeat-pause': 2000 },
     start(world, values) {
       const interval = values['heartbeat-interval']!;
       const monitor = createPhiMonitor(world, {
@@ -116,7 +110,6 @@ export default [
   },
   {
     models: ['akka:cross-dc', 'pekko:cross-dc'],
-    otherValues: { 'heartbeat-interval': 5000, 'acceptable-heartbeat-pause': 3000 },
     start(world, values) {
       const interval = values['heartbeat-interval']!;
       const monitor = createDeadlineMonitor(world, interval + values['acceptable-heartbeat-pause']!);
@@ -126,7 +119,6 @@ export default [
   {
     // Each end sends and checks on one timer of its own (PekkoProtocolTransport.scala).
     models: ['pekko:classic-transport'],
-    otherValues: {},
     start(world) {
       const monitor = createDeadlineMonitor(world, 4000 + 120_000);
       startPushing(world, 4000, monitor.heard);
@@ -135,10 +127,6 @@ export default [
   },
   {
     models: ['hazelcast:phi'],
-    otherValues: {
-      'hazelcast.max.no.heartbeat.seconds': 10_000,
-      [`${HAZELCAST_PHI}.min.std.dev.millis`]: 1000,
-    },
     start(world, values) {
       const interval = values['hazelcast.heartbeat.interval.seconds']!;
       const monitor = createPhiMonitor(world, {

@@ -50,24 +50,20 @@ export default [
   {
     // pika/heartbeat.py
     models: ['rabbitmq'],
-    otherValues: { heartbeat: 10_000 },
     start: (world, { heartbeat }) => void world.peer.every(heartbeat! / 2, startBroker(world, heartbeat!)),
   },
   {
     models: ['rabbitmq'],
     when: 'the client sends a message every second',
-    otherValues: { heartbeat: 10_000 },
     start: (world, { heartbeat }) => void world.peer.every(1000, startBroker(world, heartbeat!)),
   },
   {
     models: ['celery'],
-    otherValues: { broker_heartbeat: 30_000, broker_heartbeat_checkrate: 2 },
     start: (world, values) => void startCelery(world, values),
   },
   {
     models: ['celery'],
     when: 'the worker acknowledges a task every second',
-    otherValues: { broker_heartbeat: 30_000, broker_heartbeat_checkrate: 2 },
     start: (world, values) => void world.peer.every(1000, startCelery(world, values)),
   },
 ] satisfies SystemTimers[];

@@ -43,12 +43,9 @@ function startQueue(world: World, values: SettingValues, workers: number): () =>
 
 const getRenewTime = (values: SettingValues): Ms => values['lockRenewTime'] || values['lockDuration']! / 2;
 
-const otherValues = { lockDuration: 60_000, stalledInterval: 10_000 };
-
 export default [
   {
     models: ['bullmq'],
-    otherValues,
     otherNodes: 2,
     start(world, values, workers) {
       const interval = getRenewTime(values) / 2 + CALL_MS;
@@ -60,7 +57,6 @@ export default [
     // first renewal, and the next one starts at another phase of the timer.
     models: ['bullmq'],
     when: 'the job has just started',
-    otherValues,
     otherNodes: 2,
     start(world, values, workers) {
       const lock = startQueue(world, values, workers);
@@ -84,7 +80,6 @@ export default [
   {
     // Bull has one timer for each job (lib/queue.js, processJob).
     models: ['bullmq:bull'],
-    otherValues,
     otherNodes: 2,
     start(world, values, workers) {
       const interval = getRenewTime(values) + CALL_MS;

@@ -65,7 +65,6 @@ function startGossip(
 export default [
   {
     models: ['cassandra'],
-    otherValues: { phi_convict_threshold: 12 },
     otherNodes: 10,
     // Cassandra averages the last 1,000 gaps. The mean of 300 is nearly as steady.
     warmup: 300_000,

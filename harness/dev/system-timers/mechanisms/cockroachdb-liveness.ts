@@ -32,11 +32,6 @@ export default [
   {
     // storeliveness/support_manager.go has one ticker for heartbeats, and one for withdrawing support.
     models: ['cockroachdb'],
-    otherValues: {
-      COCKROACH_STORE_LIVENESS_HEARTBEAT_INTERVAL: 3000,
-      COCKROACH_STORE_LIVENESS_SUPPORT_DURATION: 6000,
-      COCKROACH_STORE_LIVENESS_SUPPORT_EXPIRY_INTERVAL: 1000,
-    },
     start(world, values) {
       const { extend, confirm } = startLiveness(
         world,
@@ -56,7 +51,6 @@ export default [
   {
     // No timer checks the record of liveness/liveness.go. Each request for a range does, here 20 per second.
     models: ['cockroachdb:node-liveness'],
-    otherValues: { COCKROACH_RANGE_LEASE_DURATION: 9000 },
     start(world, values) {
       const duration = values['COCKROACH_RANGE_LEASE_DURATION']!;
       const { extend, confirm } = startLiveness(world, duration, 50, values['max-offset']!);

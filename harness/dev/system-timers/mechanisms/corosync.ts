@@ -24,8 +24,6 @@ function startRing(world: World, values: SettingValues, nodes: number, messagePe
   observer.after(between(0, hold), passToken);
 }
 
-const otherValues = { token: 10_000, token_retransmits_before_loss_const: 10 };
-
 export default [
   { messagePeriod: Number.POSITIVE_INFINITY },
   { messagePeriod: 100, when: 'a node sends a message every 100 ms', warmup: 200 },
@@ -33,14 +31,12 @@ export default [
   {
     ...condition,
     models: ['corosync'],
-    otherValues,
     otherNodes: 8,
     start: (world, values, nodes) => startRing(world, values, nodes, messagePeriod),
   },
   {
     ...condition,
     models: ['corosync:16-nodes'],
-    otherValues,
     start: (world, values) => startRing(world, values, 16, messagePeriod),
   },
 ]);

@@ -8,7 +8,6 @@ import { sendPing } from '../senders.ts';
 export default [
   {
     models: ['socket-io'],
-    otherValues: { pingInterval: 2000, pingTimeout: 5000 },
     start(world, { pingInterval, pingTimeout }) {
       const { observer, between, suspect } = world;
       const ping = (): void => {

@@ -35,19 +35,16 @@ function startTicks({ observer, peer, suspect }: World, values: SettingValues): 
 export default [
   {
     models: ['erlang'],
-    otherValues: { net_ticktime: 20_000, net_tickintensity: 10 },
     start: (world, values) => void startTicks(world, values),
   },
   {
     models: ['erlang'],
     when: 'the node sends a message every second',
-    otherValues: { net_ticktime: 20_000, net_tickintensity: 2 },
     start: (world, values) => void world.peer.every(1000, startTicks(world, values)),
   },
   {
     // aten sends a heartbeat to every connected node ten times a second (aten_emitter.erl).
     models: ['rabbitmq:nodes'],
-    otherValues: { net_ticktime: 8000 },
     start: (world, values) => void world.peer.every(100, startTicks(world, values)),
   },
 ] satisfies SystemTimers[];

@@ -30,18 +30,14 @@ function startFollower(world: World, ticks: RaftTicks, messageEvery: Ms): void {
 }
 
 /** Returns the timers with an idle leader, and with one whose log entries also reset the count. */
-function listTimers(
-  model: string,
-  otherValues: SettingValues,
-  readTicks: (values: SettingValues) => RaftTicks,
-): SystemTimers[] {
+function listTimers(model: string, readTicks: (values: SettingValues) => RaftTicks): SystemTimers[] {
   const startWith = (messagesPerHeartbeat: number) => (world: World, values: SettingValues) => {
     const ticks = readTicks(values);
     startFollower(world, ticks, (ticks.heartbeat * ticks.tick) / messagesPerHeartbeat);
   };
   return [
-    { models: [model], otherValues, hasRareExtremes: true, start: startWith(1) },
-    { models: [model], when: 'writes are continuous', otherValues, start: startWith(15) },
+    { models: [model], hasRareExtremes: true, start: startWith(1) },
+    { models: [model], when: 'writes are continuous', start: startWith(15) },
   ];
 }
 
@@ -51,23 +47,15 @@ function toEtcdTicks(heartbeatInterval: Ms, electionTimeout: Ms): RaftTicks {
 }
 
 export default [
-  ...listTimers('etcd', { 'heartbeat-interval': 1000, 'election-timeout': 5000 }, (values) =>
-    toEtcdTicks(values['heartbeat-interval']!, values['election-timeout']!),
-  ),
-  ...listTimers('tikv:pd', { 'tick-interval': 700, 'election-interval': 4000 }, (values) =>
-    toEtcdTicks(values['tick-interval']!, values['election-interval']!),
-  ),
-  ...listTimers(
-    'tikv',
-    { 'raftstore.raft-election-timeout-ticks': 12, 'raftstore.raft-heartbeat-ticks': 5 },
-    (values) => ({
-      tick: values['raftstore.raft-base-tick-interval']!,
-      heartbeat: values['raftstore.raft-heartbeat-ticks']!,
-      election: values['raftstore.raft-election-timeout-ticks']!,
-      spread: values['raftstore.raft-election-timeout-ticks']!,
-    }),
-  ),
-  ...listTimers('cockroachdb:raft', { COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: 10 }, (values) => ({
+  ...listTimers('etcd', (values) => toEtcdTicks(values['heartbeat-interval']!, values['election-timeout']!)),
+  ...listTimers('tikv:pd', (values) => toEtcdTicks(values['tick-interval']!, values['election-interval']!)),
+  ...listTimers('tikv', (values) => ({
+    tick: values['raftstore.raft-base-tick-interval']!,
+    heartbeat: values['raftstore.raft-heartbeat-ticks']!,
+    election: values['raftstore.raft-election-timeout-ticks']!,
+    spread: values['raftstore.raft-election-timeout-ticks']!,
+  })),
+  ...listTimers('cockroachdb:raft', (values) => ({
     tick: values['COCKROACH_RAFT_TICK_INTERVAL']!,
     heartbeat: values['COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS']!,
     election: values['COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS']!,

@@ -50,7 +50,6 @@ export default [
     // supervisor.py, _monitor_subprocess; scheduler_job_runner.py, _find_task_instances_without_heartbeats.
     // A paused supervisor makes no attempts, so it counts no failed heartbeats.
     models: ['airflow'],
-    otherValues: { task_instance_heartbeat_timeout: 30_000, min_heartbeat_interval: 10_000 },
     start(world, values) {
       const refresh = startSweeps(
         world,
@@ -68,7 +67,6 @@ export default [
   {
     // local_task_job_runner.py, _execute; scheduler_job_runner.py, _find_zombies
     models: ['airflow:2'],
-    otherValues: { scheduler_zombie_task_threshold: 30_000, job_heartbeat_sec: 10_000 },
     start(world, values) {
       const interval = values['job_heartbeat_sec']!;
       const refresh = startSweeps(
@@ -87,7 +85,6 @@ export default [
   {
     // job.py, perform_heartbeat; scheduler_job_runner.py, adopt_or_reset_orphaned_tasks
     models: ['airflow:schedulers'],
-    otherValues: { scheduler_health_check_threshold: 60_000, orphaned_tasks_check_interval: 20_000 },
     start(world, values) {
       const interval = values['scheduler_heartbeat_sec']!;
       const refresh = startSweeps(
@@ -105,7 +102,6 @@ export default [
   {
     // events/state.py, heartbeat_expires; worker/consumer/gossip.py, periodic
     models: ['celery:gossip'],
-    otherValues: { 'heartbeat-interval': 10_000 },
     start: (world, { 'heartbeat-interval': interval }) =>
       startPushing(world, interval!, startSweeps(world, 2 * interval!, 5000)),
   },
@@ -113,7 +109,6 @@ export default [
     // The record is the delivery time of the current task. Every tenth tick of a 10 s timer restores old
     // deliveries (kombu/transport/redis.py, restore_visible).
     models: ['celery:redis'],
-    otherValues: { visibility_timeout: 300_000, 'longest-task': 60_000 },
     start(world, values) {
       const refresh = startSweeps(world, values['visibility_timeout']!, 10 * 10_000);
       world.peer.every(values['longest-task']!, () => {
@@ -125,7 +120,6 @@ export default [
   {
     // scheduler.py, check_worker_ttl; worker.py, heartbeat; comm/tcp.py sets TCP_USER_TIMEOUT
     models: ['dask'],
-    otherValues: { 'distributed.scheduler.worker-ttl': 3000 },
     otherNodes: 10_000,
     start(world, values, workers) {
       const ttl = values['distributed.scheduler.worker-ttl']!;
@@ -140,7 +134,6 @@ export default [
   {
     // src/manager.rs, _run_heartbeat; src/lighthouse.rs, _run_quorum
     models: ['pytorch:torchft'],
-    otherValues: { heartbeat_timeout_ms: 500 },
     start(world, values) {
       const refresh = startSweeps(world, values['heartbeat_timeout_ms']!, 100);
       startBlockingSender(world, { interval: values['heartbeat_interval']!, sleep: FIXED_DELAY }, () =>
@@ -151,7 +144,6 @@ export default [
   {
     // Each heartbeat sets the expiry of a key in Redis (lib/sidekiq/launcher.rb, redis_connection.rb).
     models: ['sidekiq'],
-    otherValues: {},
     start(world) {
       const { observer, suspect } = world;
       let expiry = observer.after(60_000, suspect);

@@ -33,7 +33,6 @@ function startScans(world: World, sender: BlockingSender, expiry: Ms, period: Ms
 export default [
   {
     models: ['hadoop'],
-    otherValues: { 'dfs.namenode.heartbeat.recheck-interval': 11_000, 'dfs.heartbeat.interval': 1000 },
     warmup: 10_000,
     start(world, values) {
       const interval = values['dfs.heartbeat.interval']!;
@@ -55,10 +54,6 @@ export default [
   },
   {
     models: ['hadoop:yarn'],
-    otherValues: {
-      'yarn.nm.liveness-monitor.expiry-interval-ms': 30_000,
-      'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': 5000,
-    },
     warmup: 10_000,
     start(world, values) {
       const expiry = values['yarn.nm.liveness-monitor.expiry-interval-ms']!;
@@ -73,7 +68,6 @@ export default [
   },
   {
     models: ['hazelcast'],
-    otherValues: { 'hazelcast.max.no.heartbeat.seconds': 12_000 },
     start(world, values) {
       const interval = values['hazelcast.heartbeat.interval.seconds']!;
       const timeout = values['hazelcast.max.no.heartbeat.seconds']!;
@@ -84,7 +78,6 @@ export default [
   },
   {
     models: ['kafka:broker'],
-    otherValues: { 'broker.session.timeout.ms': 18_000, 'broker.heartbeat.interval.ms': 500 },
     start(world, values) {
       const session = values['broker.session.timeout.ms']!;
       const interval = values['broker.heartbeat.interval.ms']!;
@@ -94,21 +87,24 @@ export default [
   },
   {
     models: ['spark'],
-    otherValues: {
-      'spark.storage.blockManagerHeartbeatTimeoutMs': 30_000,
-      'spark.network.timeoutInterval': 10_000,
-    },
     start(world, values) {
       const expiry =
         values['spark.storage.blockManagerHeartbeatTimeoutMs'] || values['spark.network.timeout']!;
       const interval = values['spark.executor.heartbeatInterval']!;
+      const { refresh, scan } = createRecord(world, expiry);
+      world.observer.every(values['spark.network.timeoutInterval']!, scan);
       // An executor exits after 60 heartbeats in a row have timed out (Executor.scala, reportHeartBeat).
-      startScans(
-        world,
-        { interval, sleep: FIXED_RATE, requestTimeout: interval },
-        expiry,
-        values['spark.network.timeoutInterval']!,
-      );
+      let failures = 0;
+      world.peer.every(interval, () => {
+        const sentAt = world.now();
+        world.observer.receive(() => {
+          refresh();
+          world.peer.receive(() => {
+            failures = world.now() - sentAt > interval ? failures + 1 : 0;
+            if (failures === 60) world.suspect();
+          });
+        });
+      });
     },
   },
 ] satisfies SystemTimers[];

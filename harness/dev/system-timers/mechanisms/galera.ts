@@ -33,14 +33,11 @@ function startEvs({ observer, peer, now, between, suspect }: World, values: Sett
   return askForAck;
 }
 
-const otherValues = { 'evs.suspect_timeout': 30_000, 'evs.keepalive_period': 3000 };
-
 export default [
-  { models: ['galera'], otherValues, start: startEvs },
+  { models: ['galera'], start: startEvs },
   {
     models: ['galera'],
     when: 'the cluster replicates a write every 100 ms',
-    otherValues,
     warmup: 1000,
     start: (world, values) => world.observer.every(100, startEvs(world, values)),
   },

@@ -52,21 +52,22 @@ function startRaft(world: World, heartbeatTimeout: Ms, leaseTimeout: Ms, commitT
 export default [
   {
     models: ['hashicorp-raft'],
+    // A slow link then fails only if both loops draw their longest sleep at once, or the lease is checked late.
+    isPessimisticAt: (values) =>
+      values['CommitTimeout']! > values['HeartbeatTimeout']! / 10 ||
+      values['LeaderLeaseTimeout']! < 20 * MIN_LEASE_CHECK_MS,
     hasRarePause: true,
-    otherValues: { HeartbeatTimeout: 3000, LeaderLeaseTimeout: 2500, CommitTimeout: 1000 },
     start: (world, values) =>
       startRaft(world, values['HeartbeatTimeout']!, values['LeaderLeaseTimeout']!, values['CommitTimeout']!),
   },
   {
     models: ['consul:servers'],
-    otherValues: { raft_multiplier: 1 },
     warmup: 10_000,
     start: (world, { raft_multiplier: factor }) => startRaft(world, 1000 * factor!, 500 * factor!, 50),
   },
   {
     models: ['nomad:servers'],
     hasRarePause: true,
-    otherValues: { raft_multiplier: 5 },
     start: (world, { raft_multiplier: factor }) =>
       startRaft(world, 1000 * factor!, 500 * factor!, 50 * factor!),
   },

@@ -24,15 +24,13 @@ function startPings(world: World, idleTime: Ms, timeout: Ms): () => void {
 }
 
 function listTimers(model: string, idleTime: string, timeout: string): SystemTimers[] {
-  const otherValues = { [idleTime]: 10_000, [timeout]: 25_000 };
   const start = (world: World, values: SettingValues) =>
     startPings(world, values[idleTime]!, values[timeout]!);
   return [
-    { models: [model], otherValues, start },
+    { models: [model], start },
     {
       models: [model],
       when: 'data arrives continuously',
-      otherValues,
       start(world, values) {
         const read = start(world, values);
         read();
@@ -48,7 +46,6 @@ export default [
   ...listTimers('kubernetes:client-http2', 'HTTP2_READ_IDLE_TIMEOUT_SECONDS', 'HTTP2_PING_TIMEOUT_SECONDS'),
   {
     models: ['cockroachdb:rpc'],
-    otherValues: { COCKROACH_RPC_HEARTBEAT_TIMEOUT: 2000 },
     start: (world, values) => startPings(world, 1000, values['COCKROACH_RPC_HEARTBEAT_TIMEOUT']!),
   },
 ] satisfies SystemTimers[];

@@ -41,7 +41,6 @@ function listTimers(traffic: Traffic, condition: Pick<SystemTimers, 'when'>): Sy
     {
       ...condition,
       models: ['jgroups', 'jgroups:tcp', 'infinispan'],
-      otherValues: { 'FD_ALL3.interval': 3000, 'FD_ALL3.timeout': 10_000 },
       warmup: 20_000,
       start: (world, values) =>
         startBitmap(world, values['FD_ALL3.interval']!, values['FD_ALL3.timeout']!, traffic),
@@ -49,7 +48,6 @@ function listTimers(traffic: Traffic, condition: Pick<SystemTimers, 'when'>): Sy
     {
       ...condition,
       models: ['infinispan:13'],
-      otherValues: { 'FD_ALL.interval': 3000, 'FD_ALL.timeout_check_interval': 5000 },
       start(world, values) {
         let last = 0;
         startSender(world, values['FD_ALL.interval']!, traffic, () => {

@@ -64,13 +64,10 @@ function startLivenessProbes(world: World, values: SettingValues): void {
   });
 }
 
-const otherLease = { 'lease-duration': 30_000, 'renew-deadline': 20_000, 'retry-period': 4000 };
-
 export default [
   {
     // resourcelock/interface.go, NewFromKubeconfig; controller-runtime's leader_election.go
     models: ['kubernetes', 'kubernetes:flux'],
-    otherValues: otherLease,
     hasRareExtremes: true,
     start: (world, values) => startLeaderElection(world, values, values['renew-deadline']! / 2),
   },
@@ -81,18 +78,15 @@ export default [
       'kubernetes:knative',
       'kubernetes:openshift',
     ],
-    otherValues: otherLease,
     hasRareExtremes: true,
     start: (world, values) => startLeaderElection(world, values, values['renew-deadline']!),
   },
   {
     models: ['kubernetes:node', 'kubernetes:node-1.31'],
-    otherValues: { 'node-monitor-grace-period': 45_000, 'node-monitor-period': 20_000 },
     start: startNodeController,
   },
   {
     models: ['kubernetes:liveness'],
-    otherValues: { periodSeconds: 2000, timeoutSeconds: 5000, failureThreshold: 4 },
     start: startLivenessProbes,
   },
 ] satisfies SystemTimers[];

@@ -50,14 +50,12 @@ function startProbes(world: World, interval: Ms, multiplier: number, nodes: numb
 export default [
   {
     models: ['memberlist', 'memberlist:wan', 'memberlist:local'],
-    otherValues: { ProbeInterval: 2000, SuspicionMult: 2 },
     otherNodes: 6,
     start: (world, values, nodes) =>
       startProbes(world, values['ProbeInterval']!, values['SuspicionMult']!, nodes),
   },
   {
     models: ['consul', 'consul:wan', 'consul:dev'],
-    otherValues: { probe_interval: 500, suspicion_mult: 8 },
     otherNodes: 20,
     start: (world, values, nodes) =>
       startProbes(world, values['probe_interval']!, values['suspicion_mult']!, nodes),

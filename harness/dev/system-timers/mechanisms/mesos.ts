@@ -5,7 +5,6 @@ import { sendPing } from '../senders.ts';
 export default [
   {
     models: ['mesos'],
-    otherValues: { max_agent_ping_timeouts: 2, agent_ping_timeout: 5000 },
     start(world, values) {
       const { observer, suspect } = world;
       let awaitsPong = false;

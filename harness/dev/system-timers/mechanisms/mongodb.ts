@@ -33,14 +33,12 @@ function startSecondary(world: World, timeout: Ms, batchEvery: Ms): void {
 export default [
   {
     models: ['mongodb'],
-    otherValues: { [TIMEOUT]: 3000 },
     // Without writes, the primary returns an empty batch after half of the timeout.
     start: (world, values) => startSecondary(world, values[TIMEOUT]!, Math.min(values[TIMEOUT]! / 2, 30_000)),
   },
   {
     models: ['mongodb'],
     when: 'writes are continuous',
-    otherValues: { [TIMEOUT]: 3000 },
     start: (world, values) => startSecondary(world, values[TIMEOUT]!, 100),
   },
 ] satisfies SystemTimers[];

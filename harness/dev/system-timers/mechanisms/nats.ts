@@ -58,38 +58,34 @@ function startJetStream({ observer, peer, now, between, suspect }: World, writeE
 export default [
   {
     models: ['nats'],
-    otherValues: { ping_interval: 60_000, ping_max: 4 },
+    // On a slow link, the client's own pings can postpone the tick that would close the connection.
+    isPessimisticAt: (values) => values['ping_max'] === 1 || values['ping_interval']! < 120_000,
     start: (world, values) => startClient(world, values, 120_000),
   },
   {
     models: ['nats'],
     when: 'the client is busy',
-    otherValues: { ping_interval: 60_000, ping_max: 4 },
     start: (world, values) => startClient(world, values, values['ping_interval']! / 20),
   },
   {
     models: ['nats:route'],
-    otherValues: { 'cluster.ping_interval': 5000, 'cluster.ping_max': 4 },
     start: (world, values) =>
       startPings(world, Math.min(values['cluster.ping_interval']!, 30_000), values['cluster.ping_max']!),
   },
   {
     models: ['nats:gateway'],
-    otherValues: { ping_interval: 5000, ping_max: 4 },
     start: (world, values) =>
       startPings(world, Math.min(values['ping_interval']!, 15_000), values['ping_max']!),
   },
-  { models: ['nats:jetstream'], otherValues: {}, start: (world) => startJetStream(world) },
+  { models: ['nats:jetstream'], start: (world) => startJetStream(world) },
   {
     models: ['nats:jetstream'],
     when: 'writes are continuous',
-    otherValues: {},
     start: (world) => startJetStream(world, 50),
   },
   {
     models: ['nats:jetstream'],
     when: 'writes are 2 s apart',
-    otherValues: {},
     start: (world) => startJetStream(world, 2000),
   },
 ] satisfies SystemTimers[];

@@ -5,7 +5,6 @@ import type { Timer } from '../world.ts';
 export default [
   {
     models: ['nomad'],
-    otherValues: { heartbeat_grace: 3000, min_heartbeat_ttl: 30_000 },
     otherNodes: 5000,
     start({ observer, peer, between, suspect }, values, nodes) {
       const shortestTtl = Math.max(

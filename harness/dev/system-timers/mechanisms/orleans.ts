@@ -5,7 +5,6 @@ import { sendPing } from '../senders.ts';
 export default [
   {
     models: ['orleans'],
-    otherValues: { NumMissedProbesLimit: 1, ProbeTimeout: 10_000 },
     otherNodes: 2,
     overstatesAtDelay: 'if a round trip outlasts a direct probe, the model counts one period too many',
     start(world, values, nodes) {

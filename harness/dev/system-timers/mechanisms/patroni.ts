@@ -23,19 +23,15 @@ function startLease(world: World, values: SettingValues, requestTimeout: Ms) {
   return lease;
 }
 
-const otherValues = { ttl: 20_000, loop_wait: 2000, retry_timeout: 5000 };
-
 export default [
   {
     // The client gives each of etcd's three members an equal part of retry_timeout (dcs/etcd.py).
     models: ['patroni'],
-    otherValues,
     start: (world, values) => void startLease(world, values, values['retry_timeout']! / 3),
   },
   {
     models: ['patroni'],
     when: 'the primary’s host also leads etcd',
-    otherValues,
     start(world, values) {
       // The renewals go to the member on the same host.
       const local = {

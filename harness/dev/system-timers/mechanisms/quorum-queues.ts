@@ -14,7 +14,6 @@ const WINDOW = 1000;
 export default [
   {
     models: ['rabbitmq:quorum-queues'],
-    otherValues: { [`${ATEN}.poll_interval`]: 1000, [`${ATEN}.scaling_factor`]: 10 },
     start(world, values) {
       const { observer, now, between, suspect } = world;
       const poll = values[`${ATEN}.poll_interval`]!;

@@ -8,7 +8,6 @@ const PROBE_TIMEOUT_MS = 1000;
 export default [
   {
     models: ['rapid'],
-    otherValues: { failureDetectorIntervalInMs: 3000 },
     start(world, values) {
       const { observer, suspect } = world;
       let failures = 0;

@@ -29,18 +29,14 @@ function startChecks(world: World, values: SettingValues, refuses: boolean) {
   observer.after(between(0, period), check);
 }
 
-const otherValues = { RAY_health_check_failure_threshold: 2, RAY_health_check_timeout_ms: 1000 };
-
 export default [
   {
     models: ['ray'],
-    otherValues,
     start: (world, values) => startChecks(world, values, false),
   },
   {
     models: ['ray'],
     when: 'the node refuses connections',
-    otherValues,
     start: (world, values) => startChecks(world, values, true),
   },
 ] satisfies SystemTimers[];

@@ -110,7 +110,6 @@ function startCluster(
 export default [
   {
     models: ['redis:cluster'],
-    otherValues: { 'cluster-node-timeout': 5000 },
     otherNodes: 3,
     warmup: 8000,
     start: (world, values, nodes) => startCluster(world, values['cluster-node-timeout']!, nodes),

@@ -25,14 +25,11 @@ function startCrons({ observer, peer, now, between, suspect }: World, values: Se
   return send;
 }
 
-const otherValues = { 'repl-timeout': 10_000, 'repl-ping-replica-period': 3000 };
-
 export default [
-  { models: ['redis'], otherValues, start: (world, values) => void startCrons(world, values) },
+  { models: ['redis'], start: (world, values) => void startCrons(world, values) },
   {
     models: ['redis'],
     when: 'the master gets a write every second',
-    otherValues,
     start: (world, values) => void world.peer.every(1000, startCrons(world, values)),
   },
 ] satisfies SystemTimers[];

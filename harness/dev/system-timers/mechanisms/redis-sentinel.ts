@@ -12,7 +12,6 @@ const MIN_RECONNECT_PERIOD_MS = 15_000;
 export default [
   {
     models: ['redis-sentinel', 'redis-sentinel:valkey'],
-    otherValues: { 'down-after-milliseconds': 2000 },
     warmup: 5000,
     start(world, values) {
       const { observer, now, between, suspect } = world;

@@ -22,9 +22,12 @@ function startPings(world: World, interval: Ms, timeout: Ms): void {
 }
 
 /** A request to a peer that is down fails at once, and Flink gives up after two such failures in a row. */
-function startRefusedRequests({ observer, sendRefusable, suspect }: World, interval: Ms): void {
+function startRefusedRequests(world: World, interval: Ms, timeout: Ms): void {
+  const { observer, sendRefusable, suspect } = world;
+  const restart = startTimeout(world, timeout);
   let failures = 0;
   observer.every(interval, () => {
+    sendPing(world, restart);
     sendRefusable((isDelivered) => {
       failures = isDelivered ? 0 : failures + 1;
       if (failures >= 2) suspect();
@@ -55,7 +58,6 @@ export default [
   {
     // The consumer's heartbeat thread looks every 100 ms whether a heartbeat is due (AbstractCoordinator.java).
     models: ['kafka', 'kafka:2.8'],
-    otherValues: { 'session.timeout.ms': 6000, 'heartbeat.interval.ms': 2000 },
     start(world, values) {
       const nextInterval = (): Ms => values['heartbeat.interval.ms']! + world.between(0, 100);
       const restart = startTimeout(world, values['session.timeout.ms']!);
@@ -68,10 +70,6 @@ export default [
   },
   {
     models: ['kafka:new-protocol'],
-    otherValues: {
-      'group.consumer.session.timeout.ms': 60_000,
-      'group.consumer.heartbeat.interval.ms': 15_000,
-    },
     start(world, values) {
       const restart = startTimeout(world, values['group.consumer.session.timeout.ms']!);
       const interval = values['group.consumer.heartbeat.interval.ms']!;
@@ -86,39 +84,37 @@ export default [
   {
     // The leader holds a fetch for 500 ms if it has no news, and the follower sends the next one at once.
     models: ['kafka:quorum'],
-    otherValues: { 'controller.quorum.fetch.timeout.ms': 1000 },
     start(world, values) {
       const restart = startTimeout(world, values['controller.quorum.fetch.timeout.ms']!);
       const fetchRecords = (): void => {
         restart();
-        world.peer.receive(() => world.peer.after(500, () => world.observer.receive(fetchRecords)));
+        const sentAt = world.now();
+        const readReply = (): void => {
+          // A follower drops a fetch after controller.quorum.request.timeout.ms. Only the link counts here.
+          if (world.now() - sentAt <= 2000 || world.wasPeerSilent()) fetchRecords();
+        };
+        world.peer.receive(() => world.peer.after(500, () => world.observer.receive(readReply)));
       };
       fetchRecords();
     },
   },
   {
     models: ['flink'],
-    otherValues: { 'heartbeat.interval': 5000, 'heartbeat.timeout': 12_000 },
     start: (world, values) => startPings(world, values['heartbeat.interval']!, values['heartbeat.timeout']!),
   },
   {
     models: ['flink'],
     when: 'its host refuses connections',
-    otherValues: { 'heartbeat.timeout': 15_000 },
-    start(world, values) {
-      startPings(world, values['heartbeat.interval']!, values['heartbeat.timeout']!);
-      startRefusedRequests(world, values['heartbeat.interval']!);
-    },
+    start: (world, values) =>
+      startRefusedRequests(world, values['heartbeat.interval']!, values['heartbeat.timeout']!),
   },
   {
     models: ['zookeeper'],
-    otherValues: { tickTime: 3000, syncLimit: 2 },
     start: (world, { tickTime, syncLimit }) => startPings(world, tickTime! / 2, tickTime! * syncLimit!),
   },
   {
     models: ['zookeeper'],
     when: 'writes are continuous',
-    otherValues: { tickTime: 3000, syncLimit: 2 },
     start: (world, { tickTime, syncLimit }) => startProposals(world, tickTime! / 2, tickTime! * syncLimit!),
   },
 ] satisfies SystemTimers[];

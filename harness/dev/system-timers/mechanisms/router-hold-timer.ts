@@ -26,7 +26,6 @@ function startBgp(world: World, { holdtime, keepalive }: SettingValues, updatePe
 export default [
   {
     models: ['frr'],
-    otherValues: { 'detect-multiplier': 1, 'receive-interval': 1000 },
     start(world, values) {
       const interval = Math.max(values['transmit-interval']!, values['receive-interval']!);
       const multiplier = values['detect-multiplier']!;
@@ -36,19 +35,16 @@ export default [
   },
   {
     models: ['frr:bgp', 'frr:bgp-datacenter'],
-    otherValues: { holdtime: 5000 },
     start: (world, values) => startBgp(world, values, []),
   },
   {
     models: ['frr:bgp', 'frr:bgp-datacenter'],
     when: 'the router sends an update every second',
-    otherValues: { holdtime: 30_000 },
     warmup: 2000,
     start: (world, values) => startBgp(world, values, [1000]),
   },
   {
     models: ['keepalived'],
-    otherValues: { advert_int: 200, priority: 20, vrrp_version: 3 },
     start(world, values) {
       const interval = values['advert_int']!;
       const skewUnit = values['vrrp_version'] === 3 ? interval : 1000;

@@ -25,7 +25,6 @@ function listElasticsearchTimers(kind: string, models: readonly string[]): Syste
   const prefix = `cluster.fault_detection.${kind}`;
   return {
     models,
-    otherValues: { [`${prefix}.interval`]: 5000, [`${prefix}.timeout`]: 3000, [`${prefix}.retry_count`]: 2 },
     start(world, values) {
       let failures = 0;
       const check = (): void =>
@@ -81,24 +80,20 @@ export default [
   listElasticsearchTimers('leader_check', ['elasticsearch:leader-check', 'opensearch:leader-check']),
   {
     models: ['scylladb'],
-    otherValues: { failure_detector_timeout_in_ms: 5000 },
     start: (world, values) => startScyllaEchoes(world, values['failure_detector_timeout_in_ms']!),
   },
   {
     models: ['scylladb:raft'],
-    otherValues: { direct_failure_detector_ping_timeout_in_ms: 50 },
     start: (world, values) =>
       startScyllaRaftPings(world, values['direct_failure_detector_ping_timeout_in_ms']!),
   },
   {
     models: ['ignite'],
-    otherValues: { failureDetectionTimeout: 1200 },
     start: (world, values) => startIgniteRing(world, values['failureDetectionTimeout']!, 1),
   },
   {
     models: ['ignite'],
     when: 'the node has two addresses',
-    otherValues: { failureDetectionTimeout: 1200 },
     start: (world, values) => startIgniteRing(world, values['failureDetectionTimeout']!, 2),
   },
 ] satisfies SystemTimers[];

@@ -94,8 +94,9 @@ function startSwim(world: World, values: SettingValues, nodes: number): void {
 export default [
   {
     models: ['swift-cluster-membership'],
-    otherValues: { 'lifeguard.suspicionTimeoutMax': 30_000, probeInterval: 2000 },
     otherNodes: 8,
+    // The model waits for a second member's own ping, although a request to ping the peer confirms sooner.
+    isPessimisticAt: (values) => values['lifeguard.suspicionTimeoutMin']! < values['probeInterval']!,
     start: startSwim,
   },
 ] satisfies SystemTimers[];

@@ -71,6 +71,6 @@ function startActivity(world: World, values: SettingValues): void {
 }
 
 export default [
-  { models: ['temporal'], otherValues: {}, otherNodes: 8, warmup: 2000, start: startRingpop },
-  { models: ['temporal:activities'], otherValues: { HeartbeatTimeout: 120_000 }, start: startActivity },
+  { models: ['temporal'], otherNodes: 8, warmup: 2000, start: startRingpop },
+  { models: ['temporal:activities'], start: startActivity },
 ] satisfies SystemTimers[];

@@ -55,18 +55,15 @@ export default [
   {
     models: ['tikv'],
     when: 'the Region hibernates',
-    otherValues: { 'raftstore.raft-election-timeout-ticks': 20, 'raftstore.raft-heartbeat-ticks': 5 },
     warmup: 1000,
     start: startHibernation,
   },
   {
     models: ['tikv:store-disconnected'],
-    otherValues: { 'raftstore.pd-store-heartbeat-tick-interval': 3000 },
     start: (world, values) => startStoreHeartbeats(world, values, 20_000),
   },
   {
     models: ['tikv:store-down'],
-    otherValues: { 'schedule.max-store-down-time': 60_000 },
     warmup: 10_000,
     start: (world, values) => startStoreHeartbeats(world, values, values['schedule.max-store-down-time']!),
   },

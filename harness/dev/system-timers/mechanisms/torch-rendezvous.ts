@@ -9,7 +9,6 @@ import { FIXED_DELAY, startBlockingSender } from '../senders.ts';
 export default [
   {
     models: ['pytorch'],
-    otherValues: { keep_alive_interval: 2000, keep_alive_max_attempt: 2 },
     start(world, values) {
       const { observer, now, suspect } = world;
       const interval = values['keep_alive_interval']!;

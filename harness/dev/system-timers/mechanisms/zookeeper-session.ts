@@ -31,12 +31,9 @@ function grantTimeout({ sessionTimeout, tickTime }: SettingValues): Ms {
   return Math.min(Math.max(sessionTimeout!, 2 * tickTime!), 20 * tickTime!);
 }
 
-const otherValues = { tickTime: 3000, sessionTimeout: 10_000 };
-
 export default [
   {
     models: ['zookeeper:session'],
-    otherValues,
     start(world, values) {
       const timeout = grantTimeout(values);
       startPings(world, timeout, startSession(world, timeout, values['tickTime']!));
@@ -45,7 +42,6 @@ export default [
   {
     models: ['zookeeper:session'],
     when: 'the client is on a follower',
-    otherValues,
     start(world, values) {
       const timeout = grantTimeout(values);
       const renew = startSession(world, timeout, values['tickTime']!);
@@ -62,14 +58,12 @@ export default [
   {
     models: ['zookeeper:session'],
     when: 'the client sends ten requests per second',
-    otherValues,
     start(world, values) {
       startPushing(world, 100, startSession(world, grantTimeout(values), values['tickTime']!));
     },
   },
   {
     models: ['kafka:zookeeper'],
-    otherValues: { 'zookeeper.session.timeout.ms': 6000 },
     start(world, values) {
       const timeout = values['zookeeper.session.timeout.ms']!;
       startPings(world, timeout, startSession(world, timeout, 2000));

@@ -29,9 +29,12 @@ export function formatRegionVerdict(
 ): string | undefined {
   if (!network) return undefined;
   const { rule, roundTrip } = network;
-  const limit = settings[0]?.toleratedRoundTrip ?? 'any';
-  if (limit !== 'any' && limit <= roundTrip)
-    return `The nodes are too far apart: the tolerated round trip is ${formatDurationSpaced(limit)}, but one takes ${formatDurationSpaced(roundTrip)}.`;
+  const { toleratedRoundTrip: limit = 'any', uncalculated, atMost } = settings[0] ?? {};
+  if (limit !== 'any' && (uncalculated === 'too far' || uncalculated === 'may be too far')) {
+    const verb = uncalculated === 'too far' ? 'are' : 'may be';
+    const tolerated = [limit, atMost?.roundTrip ?? []].flat().map(formatDurationSpaced).join(' to ');
+    return `The nodes ${verb} too far apart: the tolerated round trip is ${tolerated}, but one takes ${formatDurationSpaced(roundTrip)}.`;
+  }
   if (!rule) return undefined;
   const distance = network.pairs ? 'these regions' : 'this round trip';
   const current = formatSystemSettingValue(system, rule.setting, today[rule.setting]!);

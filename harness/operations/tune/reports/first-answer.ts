@@ -27,6 +27,7 @@ import {
   listAlternativeValues,
   listTunableSettings,
 } from '../../../catalogue/systems/model/suggested-values.ts';
+import type { Disruption } from '../../../catalogue/systems/model/tolerance.ts';
 import {
   formatUsingDefaultsNotice,
   prependNoticeToHeadline,
@@ -56,7 +57,8 @@ export function buildSettingsToleranceReport(
   result: SettingsAnalysisResult,
   system: System,
 ): Report<SettingsAnalysisResult> {
-  const { flatline } = result;
+  const { flatline, today, network } = result;
+  const scope = result.settings[0]?.scope;
   return {
     title: prependNoticeToHeadline(
       formatUsingDefaultsNotice(result.settingsFile),
@@ -71,6 +73,7 @@ export function buildSettingsToleranceReport(
       {
         blocks: [
           createTextBlock(describeSettingsSource(result, system), 'aside'),
+          ...(scope === undefined ? [] : [createTextBlock(scope, 'aside')]),
           ...(result.survives
             ? [
                 ...buildSurvivalBlocks(result),
@@ -78,9 +81,9 @@ export function buildSettingsToleranceReport(
               ]
             : []),
           ...buildRegionLatencyBlocks(result, system),
-          ...describeOtherFactors(result, system, (other) => formatMainFigures(other, result.today)).map(
-            (line) => createTextBlock(line),
-          ),
+          ...describeOtherFactors(result, system, (other) =>
+            formatMainFigures(other, today, network?.roundTrip ?? 0),
+          ).map((line) => createTextBlock(line)),
           ...buildWarnings(result, system),
           ...(result.survives ? buildAlternativesBlocks(result, system) : buildRedeliveryBlocks(system)),
           ...(result.settingsFile?.notes ?? []).map((note) => createTextBlock(note, 'warning')),
@@ -173,10 +176,17 @@ function formatTitle({ survives, options, today, settings }: SettingsAnalysisRes
 }
 
 /** Formats the title's time and the tolerated pause, for the system in another state. */
-function formatMainFigures(system: System, today: SettingValues): string {
-  const time = formatFailoverTime(describeChangesAndFailover(system, today, today), system);
-  const pause = formatDurationCoarse(predictFigures(system, today).toleratedPause, Math.floor);
+function formatMainFigures(system: System, today: SettingValues, roundTrip: Ms): string {
+  const time = formatFailoverTime(describeChangesAndFailover(system, today, today, roundTrip), system);
+  const pause = formatDurationCoarse(predictFigures(system, today, roundTrip).toleratedPause, Math.floor);
   return `${time}, and the tolerated pause is ${pause}`;
+}
+
+/** For a system that refutes by gossip, the range goes from what its timers guarantee to what they allow. */
+function formatToleranceRange(survives: Tolerances, fault: Disruption): string {
+  const longest = fault === 'refusal' ? undefined : survives.atMost?.[fault];
+  if (longest === undefined) return formatTolerance(survives[fault])!;
+  return `${formatDurationCoarse(survives[fault]!, Math.floor)} to ${formatDurationCoarse(longest, Math.ceil)}`;
 }
 
 function isShortenedByBackoff({ outage, refusal, pause }: Tolerances, { transport }: System): boolean {
@@ -262,7 +272,7 @@ function buildToleranceTable(
   const backoff = isShortenedByBackoff(survives!, system)
     ? '; afterwards, TCP backoff delays heartbeats further'
     : '';
-  const faults: readonly (readonly [keyof Tolerances, string, string])[] = [
+  const faults: readonly (readonly [Disruption, string, string])[] = [
     ['pause', 'pause', `${who} stalls just before sending a heartbeat, as in a GC pause`],
     ['outage', 'outage', `100% packet loss${backoff}`],
     ['refusal', 'downtime', `${needs} refuses connections, as during a restart`],
@@ -275,7 +285,7 @@ function buildToleranceTable(
       ...shown.map(([fault, head, description]) =>
         defineNumberColumn<SettingsAnalysisOption>(
           head,
-          (option) => formatTolerance(option.survives![fault])!,
+          (option) => formatToleranceRange(option.survives!, fault),
           `${capitalizeFirstLetter(description)}.`,
         ),
       ),

@@ -91,25 +91,30 @@ export function buildSurvivalBlocks(result: SettingsComparison): ReportBlock[] {
 function describeSetting(setting: ComparedSetting): string {
   const rhythm = formatHeartbeatRhythm([setting], formatDurationSpaced(setting.interval));
   const transport = setting.transport === 'stream' ? 'over TCP' : 'as a datagram';
-  return `${setting.label}: ${[`a ${rhythm} ${transport}`, ...setting.assumes].join(', ')}`;
+  const description = `${setting.label}: ${[`a ${rhythm} ${transport}`, ...setting.assumes].join(', ')}`;
+  return setting.scope === undefined ? description : `${description}. ${setting.scope}`;
 }
 
-function listRows({ losses }: SettingsComparison): Row[] {
+function listRows({ losses, settings }: SettingsComparison): Row[] {
+  const hasProbation = settings.some(({ recovery }) => recovery && recovery.heartbeats > 1);
   return [
     ['detection, mean', ({ detection }) => formatDurationSpaced(detection.mean)],
     ['detection, worst', ({ detection }) => formatDurationSpaced(detection.worst)],
+    ['failover, mean', (setting) => formatFailover(setting, setting.meanFailover)],
+    ['failover, worst', (setting) => formatFailover(setting, setting.failover)],
     [
-      'failover, worst',
-      ({ failover }) => (failover === undefined ? undefined : formatDurationSpaced(failover)),
+      'recovery, worst',
+      ({ recovery }) => (hasProbation && recovery ? formatDurationSpaced(recovery.worst) : undefined),
     ],
-    ['tolerated pause', ({ pause }) => formatTolerance(pause)],
-    ['tolerated outage, datagrams', ({ outage }) => formatTolerance(outage.oneshot)],
-    ['tolerated outage, TCP', ({ outage }) => formatTolerance(outage.stream)],
+    ['tolerated pause', ({ pause, atMost }) => formatLowerBound(pause, atMost)],
+    ['tolerated outage, datagrams', ({ outage, atMost }) => formatLowerBound(outage.oneshot, atMost)],
+    ['tolerated outage, TCP', ({ outage, atMost }) => formatLowerBound(outage.stream, atMost)],
     ['tolerated downtime of the store', ({ refusal }) => formatTolerance(refusal)],
     [
       'tolerated round trip',
-      ({ toleratedRoundTrip: time }) => (time === 'any' ? time : formatTolerance(time)),
+      ({ toleratedRoundTrip: time, atMost }) => (time === 'any' ? time : formatLowerBound(time, atMost)),
     ],
+    ['tolerated round trip, election', ({ election }) => formatTolerance(election?.toleratedRoundTrip)],
     ['tolerated losses in a row', formatLosses],
     ['messages per second', ({ messagesPerSecond }) => formatNumber(messagesPerSecond, 3)],
     ...losses.map(
@@ -124,6 +129,17 @@ function listRows({ losses }: SettingsComparison): Row[] {
 export function formatTolerance(time: Ms | undefined): string | undefined {
   if (time === undefined) return undefined;
   return time < 1 ? 'none' : formatDurationCoarse(time, Math.floor);
+}
+
+function formatLowerBound(time: Ms | undefined, atMost: ComparedSetting['atMost']): string | undefined {
+  return time !== undefined && atMost ? `≥ ${formatDurationCoarse(time, Math.floor)}` : formatTolerance(time);
+}
+
+/** If a vote can time out, a failover has no longest time. */
+function formatFailover({ election }: ComparedSetting, time: Ms | undefined): string | undefined {
+  if (time === undefined) return undefined;
+  if (election?.succeeds === 'never') return 'never';
+  return `${election?.succeeds === 'by chance' ? '≥ ' : ''}${formatDurationSpaced(time)}`;
 }
 
 function formatLosses({ losses, tie, nearTie }: ComparedSetting): string | undefined {
@@ -161,9 +177,11 @@ function describeTrade(old: ComparedSetting, next: ComparedSetting): string {
     ({ expiresWithoutFault }) => Number(!expiresWithoutFault),
     (_, isGain) => `${isGain ? 'no longer ' : ''}suspects live nodes without a fault`,
   );
+  // A lower bound does not tell which pause is longer.
   compare(
-    ({ pause }) => pause,
-    (size, isGain) => `tolerates ${formatDurationSpaced(size)} ${isGain ? 'more' : 'less'} of a pause`,
+    ({ pause, atMost }) => (old.atMost || next.atMost ? old.atMost && atMost?.pause : pause),
+    (size, isGain) =>
+      `${next.atMost ? 'may tolerate' : 'tolerates'} ${formatDurationSpaced(size)} ${isGain ? 'more' : 'less'} of a pause`,
   );
   compare(
     ({ losses }) => losses,
@@ -174,6 +192,11 @@ function describeTrade(old: ComparedSetting, next: ComparedSetting): string {
     (size, isGain) =>
       `detects a crash ${formatDurationSpaced(size)} ${isGain ? 'sooner' : 'later'} on average`,
   );
+  if ([old, next].some(({ recovery }) => recovery && recovery.heartbeats > 1))
+    compare(
+      ({ recovery }) => recovery && -recovery.worst,
+      (size, isGain) => `restores trust ${formatDurationSpaced(size)} ${isGain ? 'sooner' : 'later'}`,
+    );
   compare(
     ({ messagesPerSecond }) => -messagesPerSecond,
     () => `sends ${formatNumber(next.messagesPerSecond / old.messagesPerSecond)} times the messages`,
@@ -187,6 +210,10 @@ const WHY_UNCALCULATED = {
     'learns its whole margin from the jitter of your network, so its settings guarantee nothing. Measure it with flatline run, or on a trace.',
   'never forgets':
     'can change for good after a loss, so it has no steady rate of false positives. The times are those before any loss.',
+  'gets stricter':
+    'shortens its timeout after a false positive, so they come in runs, and their rate is not calculated. Measure it with flatline run. The times are those before any.',
+  'may be too far':
+    'fails every probe at this round trip, so the speed of gossip decides whether it declares live nodes dead.',
   retries: 'retries a failed renewal, so false positives from loss are not calculated.',
   'too far': 'does not tolerate a round trip this long.',
 };
@@ -196,7 +223,9 @@ function listCaveats(setting: ComparedSetting): string[] {
   const { adapts, uncalculated, breaksRule } = setting;
   return [
     ...(uncalculated === 'too far' ? [] : describeDeadline(setting)),
-    ...(uncalculated ? [WHY_UNCALCULATED[uncalculated]] : []),
+    ...describeGossip(setting),
+    ...describeElection(setting),
+    ...(uncalculated && uncalculated !== 'gossip' ? [WHY_UNCALCULATED[uncalculated]] : []),
     ...(adapts && !uncalculated
       ? ['adapts to the network. The times are those without jitter or loss.']
       : []),
@@ -206,6 +235,30 @@ function listCaveats(setting: ComparedSetting): string[] {
         ]
       : []),
   ];
+}
+
+function describeGossip({ atMost }: ComparedSetting): string[] {
+  if (!atMost) return [];
+  const format = (time: Ms): string => formatDurationCoarse(time, Math.ceil);
+  return [
+    `tolerates at least (≥) the faults that start no suspicion. It survives longer ones only if gossip refutes the suspicion in time: at most a pause of ${format(atMost.pause)}, an outage of ${format(atMost.outage)}, or a round trip of ${format(atMost.roundTrip)}. No timer bounds that, so it has no calculated rate either.`,
+  ];
+}
+
+function describeElection({ election, meanFailover, detection }: ComparedSetting): string[] {
+  if (election?.succeeds === 'never')
+    return [
+      'elects no successor at this round trip, because each candidate gives up before its votes arrive.',
+    ];
+  if (election?.succeeds === 'by chance')
+    return [
+      'may need many elections at this round trip, because a candidate can give up before its votes arrive.',
+    ];
+  return meanFailover !== undefined && meanFailover < detection.mean
+    ? [
+        'fails over sooner than one node detects a crash on average, because the first of two starts the election.',
+      ]
+    : [];
 }
 
 function describeDeadline({ expiresWithoutFault, tie, nearTie, losses = 0 }: ComparedSetting): string[] {

@@ -31,7 +31,12 @@ function describeMeasure(system: System): string {
 }
 
 /** Describes the typical and the worst-case time, as in "failover takes about 17 s (worst case 24 s)". */
-export function formatFailoverTime({ takeover }: SettingValuesWithFailoverTime, system: System): string {
+export function formatFailoverTime(
+  { takeover, elects }: SettingValuesWithFailoverTime,
+  system: System,
+): string {
+  if (elects)
+    return elects === 'never' ? 'no successor is elected' : 'an election can time out again and again';
   const typical = formatDurationCoarse(takeover.typical);
   const longest = formatDurationCoarse(takeover.longest, Math.ceil);
   const time = typical === longest ? typical : `about ${typical} (worst case ${longest})`;
@@ -40,7 +45,9 @@ export function formatFailoverTime({ takeover }: SettingValuesWithFailoverTime, 
 
 /** States the failover time, followed by what a split vote adds to it. */
 export function describeFailoverTime(option: SettingValuesWithFailoverTime, system: System): string {
-  return [`${formatFailoverTime(option, system)}.`, system.crash?.splitVote].filter(Boolean).join(' ');
+  return [`${formatFailoverTime(option, system)}.`, !option.elects && system.crash?.splitVote]
+    .filter(Boolean)
+    .join(' ');
 }
 
 /**
@@ -52,7 +59,8 @@ export function buildWorstCaseFailoverColumn(
 ): ColumnDefinition<SettingValuesWithFailoverTime> {
   return defineNumberColumn(
     `worst-case ${getMeasureName(system)}`,
-    ({ takeover: { longest } }) => formatDurationCoarse(longest, Math.ceil),
+    ({ takeover: { longest }, elects }) =>
+      elects === 'never' ? elects : `${elects ? '≥ ' : ''}${formatDurationCoarse(longest, Math.ceil)}`,
     `The longest time ${describeMeasure(system)}.`,
   );
 }

@@ -1,13 +1,16 @@
 /** Puts settings side by side, and names each by what tells it from the others. */
 import type { Ms } from '../../../../base/model/cluster.ts';
+import { getLongestInterval } from '../../../../base/model/exchange.ts';
 import { unique } from '../../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { flatlineVersion } from '../../../../base/util/host.ts';
 import { listAssumptions } from '../../../../catalogue/systems/model/assumptions.ts';
+import { describeScope } from '../../../../catalogue/systems/model/scope.ts';
 import { describeModelLink } from '../../../../catalogue/systems/model/tolerance.ts';
 import { formatUsingDefaultsNotice } from '../../../../catalogue/systems/settings/notices.ts';
 import { formatSettingValue } from '../../../../catalogue/systems/settings/value.ts';
 import { formatConfigurationLabel } from '../../../../judge/candidates/label.ts';
+import { measureProbation } from '../../../../judge/candidates/probation.ts';
 import {
   type ComparedSetting,
   SETTINGS_COMPARISON_SCHEMA,
@@ -41,7 +44,6 @@ export function compareSettings(
       ? describeModel(setting, conditions)
       : describeDetector(setting, conditions)),
   }));
-  const last = settings.at(-1);
   return {
     schema: SETTINGS_COMPARISON_SCHEMA,
     flatline: flatlineVersion(),
@@ -49,17 +51,27 @@ export function compareSettings(
     losses,
     ...(network && { network }),
     settings,
-    verdict: last?.expiresWithoutFault || last?.breaksRule ? 'fail' : 'pass',
+    verdict: judgeSetting(settings.at(-1)),
   };
+}
+
+function judgeSetting(setting: ComparedSetting | undefined): SettingsComparison['verdict'] {
+  const { expiresWithoutFault, breaksRule, election, uncalculated } = setting ?? {};
+  if (expiresWithoutFault || breaksRule || election?.succeeds === 'never') return 'fail';
+  return election?.succeeds === 'by chance' || uncalculated === 'may be too far' ? 'inconclusive' : 'pass';
 }
 
 type Unnamed = Omit<ComparedSetting, 'name'>;
 
 function describeDetector({ name, written, link }: LoadedDetector, conditions: SettingConditions): Unnamed {
-  const isSettled = link.observer.settlesAfter < MAX_SETTLING_HEARTBEATS;
+  const { observer } = link;
+  const isSettled = observer.settlesAfter <= MAX_SETTLING_HEARTBEATS;
+  const heartbeats = 1 + measureProbation(observer.definition, observer.params, observer.interval);
+  const delay = observer.roundTrip ? conditions.roundTrip : conditions.roundTrip / 2;
   return {
     label: formatConfigurationLabel(name, written),
     ...computeSettingFigures(link, unique([link.transport, 'stream']), conditions),
+    recovery: { heartbeats, worst: heartbeats * getLongestInterval(observer) + delay },
     assumes: [],
     warnings: isSettled ? [] : ['Its timeout had not settled, so it may change later.'],
   };
@@ -72,6 +84,7 @@ function describeModel(model: LoadedModel, conditions: SettingConditions): Unnam
       fix: `run flatline tune --system ${name} alone`,
     });
   const link = describeModelLink(system, today);
+  const scope = describeScope(name, system);
   const rule = findRoundTripRule(system, today, conditions.roundTrip);
   // The notes on a file include the system's warning.
   const warnings = settingsFile
@@ -84,6 +97,7 @@ function describeModel(model: LoadedModel, conditions: SettingConditions): Unnam
     ),
     ...computeSettingFigures(link, [link.transport], conditions),
     assumes: listAssumptions(system),
+    ...(scope !== undefined && { scope }),
     ...(rule && !rule.kept && { breaksRule: { setting: rule.setting, least: rule.least } }),
     warnings: warnings.flatMap((warning) => warning || []),
   };

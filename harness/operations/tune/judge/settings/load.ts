@@ -2,13 +2,19 @@
 import type { Candidate, WrittenParams } from '../../../../base/model/candidate.ts';
 import type { Ms, Transport } from '../../../../base/model/cluster.ts';
 import { type HeartbeatExchange, pickExchange } from '../../../../base/model/exchange.ts';
+import { collectProbeTimeouts } from '../../../../base/timeout-probe.ts';
 import type { UnreadInputOptions } from '../../../../base/unread.ts';
+import { UNREAD } from '../../../../base/upcoming-heartbeats.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { withClusterSize } from '../../../../catalogue/systems/model/define.ts';
 import { MAX_WINDOW_HEARTBEATS } from '../../../../catalogue/systems/model/modelled-detector.ts';
 import { splitSizedName } from '../../../../catalogue/systems/model/sized.ts';
 import type { WatchedLink } from '../../../../catalogue/systems/model/tolerance.ts';
-import { probeTimeout, type Watcher } from '../../../../catalogue/systems/model/watcher.ts';
+import {
+  createBareDetector,
+  probeTimeout,
+  type Watcher,
+} from '../../../../catalogue/systems/model/watcher.ts';
 import { loadSystemWithCurrentValues } from '../../../../catalogue/systems/settings/current.ts';
 import { formatWrittenParams, toWrittenParams } from '../../../../judge/candidates/label.ts';
 import {
@@ -122,13 +128,10 @@ async function describeDetector(candidate: Candidate, query: SettingsQuery): Pro
         fix: 'remove --interval-jitter, or use a detector that times the gaps, such as fixed or phi',
       },
     );
-  const observer = settle({
-    definition,
-    params,
-    interval,
-    settlesAfter: MAX_WINDOW_HEARTBEATS,
-    ...pickExchange(query),
-  });
+  const young = { definition, params, interval, settlesAfter: MAX_WINDOW_HEARTBEATS, ...pickExchange(query) };
+  // A built-in detector has no start-up phase beyond the memory that it declares.
+  const memory = candidate.file === undefined ? (definition.memory?.(params) ?? 0) : Infinity;
+  const observer = { ...young, settlesAfter: countSettlingHeartbeats(young, memory) };
   if (!Number.isFinite(probeTimeout(observer, 0, 0)))
     throw new FlatlineError('invalid-value', `${label} gives no finite deadline after regular heartbeats`, {
       fix: 'see `flatline detectors check`',
@@ -141,12 +144,31 @@ async function describeDetector(candidate: Candidate, query: SettingsQuery): Pro
   };
 }
 
-/** A judgement call, which covers windows of up to 32,000 heartbeats. */
+/** A detector that is older than this may not have settled. A judgement call: it is 18 hours at 1 s. */
 export const MAX_SETTLING_HEARTBEATS = 64_000;
 
-/** Doubles the heartbeats before a prediction, until more no longer change the timeout. */
-function settle(watcher: Watcher): Watcher {
-  const longer = { ...watcher, settlesAfter: 2 * watcher.settlesAfter };
-  const changes = Math.abs(probeTimeout(longer, 0, 0) / probeTimeout(watcher, 0, 0) - 1) > 0.001;
-  return changes && watcher.settlesAfter < MAX_SETTLING_HEARTBEATS ? settle(longer) : watcher;
+/** The timeouts in a row whose range shows how a periodic check varies them. */
+const COMPARED_TIMEOUTS = 32;
+const SETTLED_FRACTION = 0.001;
+
+/**
+ * Returns the age from which the timeout is that of the oldest probe. A start-up grace is flat, so two young ages
+ * that agree prove nothing.
+ */
+function countSettlingHeartbeats(watcher: Watcher, memory: number): number {
+  const { interval } = watcher;
+  const ages = [watcher.settlesAfter];
+  while (ages.at(-1)! <= Math.min(MAX_SETTLING_HEARTBEATS, Math.max(4 * memory, 2 * ages[0]!)))
+    ages.push(2 * ages.at(-1)!);
+  const isRead = (seq: number): boolean => ages.some((age) => seq >= age && seq < age + COMPARED_TIMEOUTS);
+  const timeouts = collectProbeTimeouts(createBareDetector(watcher, 0), {
+    count: ages.at(-1)! + COMPARED_TIMEOUTS,
+    interval,
+    arrivalOf: (seq) => seq * interval,
+    horizonOf: (seq) => (isRead(seq) ? Number.POSITIVE_INFINITY : UNREAD),
+  });
+  const ranges = ages.map((age) => timeouts.slice(age, age + COMPARED_TIMEOUTS).sort());
+  const final = ranges.at(-1)!;
+  const isBelow = (a: Float64Array, b: Float64Array): boolean => a.at(-1)! < (1 - SETTLED_FRACTION) * b[0]!;
+  return ages[1 + ranges.findLastIndex((range) => isBelow(range, final) || isBelow(final, range))]!;
 }
