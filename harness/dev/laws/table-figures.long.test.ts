@@ -1,0 +1,3 @@
+import { defineTableFigureTests, drawTableQuestions } from '../testing/across-tiers/table-figures.ts';
+
+defineTableFigureTests(drawTableQuestions(1));
