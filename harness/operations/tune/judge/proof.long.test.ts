@@ -7,6 +7,7 @@ import { systems } from '../../../catalogue/systems/index.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { buildTestObservation, buildTestTrace, writeTestTrace } from '../../../dev/testing/traces.ts';
 import { buildSystemRecommendationReport } from '../reports/advice.ts';
+import { buildDetectorRecommendationReport } from '../reports/recommendation.ts';
 
 const STARTED_AT = Date.UTC(2026, 10, 2, 8);
 
@@ -35,7 +36,7 @@ test('with too few blocks of time to allow one false positive, the answer is a g
   const short = await tune(observeFleet(12 * HOUR), 15 * MINUTE, { targets });
   expect(short).toMatchObject({ decision: 'too little data', guess: 0, needed: 24 * HOUR });
   const long = await tune(observeFleet(24 * HOUR), 15 * MINUTE, { targets });
-  expect(long.decision).toBe('change');
+  expect([long.decision, long.decidingGap]).toEqual(['change', undefined]);
   expect(long.rows[long.recommended].point.params.timeout).toBeLessThan(HOUR);
 });
 
@@ -77,4 +78,41 @@ test.each([
   expect(result.decision).toBe(decision);
   const { title } = buildSystemRecommendationReport(result, systems.akka);
   expect(title).toMatch(decision === 'change' ? /^Change / : /^Add a target on false_positive_rate/);
+});
+
+const listTexts = ({ sections }) => sections[0].blocks.map(({ text }) => text ?? '').join('\n');
+
+test('the gap that a guess had to tolerate is named with its time', async () => {
+  const result = await tune(observeFleet(12 * HOUR), 15 * MINUTE, {
+    targets: ['false_positive_rate < 1/day'],
+  });
+  expect(result.decidingGap).toEqual({ node: 'n3', at: 4 * HOUR, length: 3 * HOUR, others: 30 * MINUTE });
+  expect(listTexts(buildDetectorRecommendationReport(result))).toContain(
+    'One gap decides this answer: 3 h without a heartbeat from n3, on Mon 02 Nov at 12:00 UTC.',
+  );
+});
+
+test('a gap that leaves no answer is named with its real time, also after a break', async () => {
+  const isLost = (at) => at > 101 * HOUR && at < 111 * HOUR;
+  const parts = [0, 100 * HOUR].flatMap((start) =>
+    ['n1', 'n2'].map((node) =>
+      observe(node, 10_000, { start, until: start + 12 * HOUR }, start ? isLost : undefined),
+    ),
+  );
+  const targets = ['false_positive_rate < 1/month', 'detection_time p(99) < 1m'];
+  const result = await tune(parts, 10_000, { system: 'spark', targets, detectors: undefined });
+  expect([result.changes, result.guess, result.decidingGap?.at]).toEqual([{}, undefined, 101 * HOUR]);
+  expect(listTexts(buildSystemRecommendationReport(result, systems.spark))).toContain(
+    'on Fri 06 Nov at 13:00 UTC',
+  );
+});
+
+test('two gaps of a similar length decide nothing alone', async () => {
+  const links = observeFleet(12 * HOUR).with(
+    5,
+    observe('n5', 15 * MINUTE, { until: 12 * HOUR }, (at) => at > 8 * HOUR && at < 10 * HOUR),
+  );
+  expect(
+    (await tune(links, 15 * MINUTE, { targets: ['false_positive_rate < 1/day'] })).decidingGap,
+  ).toBeUndefined();
 });

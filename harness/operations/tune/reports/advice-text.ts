@@ -1,6 +1,6 @@
 /** The sentences of a `tune --system` recommendation: the headline, and what other values would change. */
 
-import type { ReportBlock } from '../../../../reports/model.ts';
+import { createTextBlock, type ReportBlock } from '../../../../reports/model.ts';
 import {
   describeDetectionTimeChange,
   describeFalsePositiveChange,
@@ -15,6 +15,7 @@ import { passesTargetsWithMargin } from '../../../judge/tuning/decision.ts';
 import type {
   EvaluatedSystemConfiguration,
   SystemRecommendationResult,
+  TuneResult,
 } from '../../../judge/tuning/result.ts';
 import {
   areChangesEqual,
@@ -267,6 +268,7 @@ export function describeIntolerableGaps({
   unavoidable,
   about,
   observedTime,
+  decidingGap,
 }: SystemRecommendationResult): string[] {
   const current = options.find(isCurrentOption)!;
   const total = countFalsePositives(current);
@@ -280,13 +282,27 @@ export function describeIntolerableGaps({
     const which = count >= total ? 'The false positives' : `${count} of the ${total} false positives`;
     lines.push(`${which} came from gaps of over ${gap} between heartbeats. Check the network first.`);
   }
-  if (longest && longest.length > 60_000 && fraction > 0.5) {
+  if (!decidingGap && longest && longest.length > 60_000 && fraction > 0.5) {
     const percent = Math.min(99, Math.round(100 * fraction));
     lines.push(
       `A single gap of ${formatDurationCoarse(longest.length)} (${formatTraceTime(longest.at, about.startedAt)}) accounts for ${percent}% of the time that live peers were suspected. No timeout can prevent this.`,
     );
   }
   return lines;
+}
+
+export function buildDecidingGapNote(
+  { decidingGap, decision, guess }: SystemRecommendationResult | TuneResult,
+  startedAt: number | undefined,
+): ReportBlock[] {
+  if (!decidingGap) return [];
+  const { length, node, at, others } = decidingGap;
+  return [
+    createTextBlock(
+      `One gap ${decision === 'change' || guess !== undefined ? 'decides' : 'may decide'} this answer: ${formatDurationCoarse(length)} without a heartbeat from ${node}, ${formatTraceTime(at, startedAt)}. No other is over ${formatDurationCoarse(others, Math.ceil)}. Check whether that sender or the recorder was down.`,
+      'warning',
+    ),
+  ];
 }
 
 /**

@@ -44,6 +44,7 @@ import { formatDamageNotes } from '../../../trace/damage.ts';
 import { MAX_LOADED_HEARTBEATS } from '../../../trace/parts.ts';
 import { buildLogFindingBlocks } from '../../logs/report.ts';
 import {
+  buildDecidingGapNote,
   buildGuessedSettingsNote,
   describeAlternativeSettings,
   describeIntolerableGaps,
@@ -87,6 +88,7 @@ export function buildSystemRecommendationReport(
           ...(result.log ? buildLogFindingBlocks(result.log, system) : []),
           ...buildBasisNote(result, system),
           ...buildGuessedSettingsNote(result, system),
+          ...buildDecidingGapNote(result, about.startedAt),
           ...(decision === 'too little data'
             ? buildLongerTraceInstructions(
                 result.needed,
