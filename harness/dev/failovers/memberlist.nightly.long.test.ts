@@ -60,7 +60,7 @@ test('every model that claims the real library is held to it', () => {
 describe.skipIf(!hasGo)('the real library', { timeout: 900_000 }, () => {
   test.each([
     ['memberlist', 2, 0],
-    ['memberlist', 5, 100],
+    ['memberlist', 4, 100],
     ['memberlist:wan', 3, 0],
     ['memberlist:local', 3, 0],
     ['consul', 3, 300],

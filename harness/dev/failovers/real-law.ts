@@ -67,7 +67,8 @@ export function planProbes(
   values: SettingValues,
   { logDelay = 0, recovery = RECOVERY_MS }: ProbeTiming = {},
 ): Probe[] {
-  const { toleratedPause, worstDetection } = predictFigures(system, values);
+  const { toleratedPause, worstDetection, atMost } = predictFigures(system, values);
+  const short = 0.7 * (atMost?.pause ?? toleratedPause);
   const { survives } = createFaultTolerancePredictor(system, values);
   const findPause = (share: number): Ms =>
     quantileOverRandomTiming((random) => survives('pause', random), share);
@@ -75,7 +76,7 @@ export function planProbes(
   const repeated = findPause(REPEATED_SHARE);
   const keepsTimeout = 'keptDelay' in system.model(values).with;
   const long = 1.25 * worstDetection + (system.run?.slower ?? 0);
-  const lengths: Record<ProbeKind, Ms> = { short: 0.7 * toleratedPause, likely, repeated, long, crash: long };
+  const lengths: Record<ProbeKind, Ms> = { short, likely, repeated, long, crash: long };
   let next: Ms = 1000;
   return listProbeKinds(keepsTimeout).map((kind, index) => {
     const length = lengths[kind] + logDelay;

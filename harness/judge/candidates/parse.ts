@@ -16,7 +16,7 @@ export function parseDetectorFlag(text: string): CandidateSpec {
 // These patterns split `name:param=value` into the name and the parameters. The name can itself contain a
 // colon, as in `C:\mine.ts` or `system:akka:cross-dc`.
 const DETECTOR_SPEC_PATTERN = /^((?:[A-Za-z]:[\\/])?[^:]*)(?::(.*))?$/;
-const SYSTEM_SPEC_PATTERN = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?)(?::(.*))?$/;
+const SYSTEM_SPEC_PATTERN = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?(?::\d+-nodes)?)(?::(.*))?$/;
 
 export function splitSpec(text: string): { readonly use: string; readonly params: string | undefined } {
   const pattern = text.startsWith(SYSTEM_MODEL_PREFIX) ? SYSTEM_SPEC_PATTERN : DETECTOR_SPEC_PATTERN;

@@ -10,6 +10,7 @@ test.each([
   ['./mine.ts:alpha=0.5,strict=true', { use: './mine.ts', with: { alpha: 0.5, strict: true }, grid: {} }],
   ['system:akka:cross-dc', { use: 'system:akka:cross-dc', with: {}, grid: {} }],
   ['system:akka:scale=1', { use: 'system:akka', with: { scale: 1 }, grid: {} }],
+  ['system:consul:wan:5-nodes', { use: 'system:consul:wan:5-nodes', with: {}, grid: {} }],
   ['system:akka:cross-dc:scale=1', { use: 'system:akka:cross-dc', with: { scale: 1 }, grid: {} }],
   ['system:./mine.ts:pause=1s', { use: 'system:./mine.ts', with: { pause: '1s' }, grid: {} }],
   ['C:\\work\\mine.ts:alpha=2', { use: 'C:\\work\\mine.ts', with: { alpha: 2 }, grid: {} }],
