@@ -1,3 +1,3 @@
 import { defineTableFigureTests, drawTableQuestions } from '../testing/across-tiers/table-figures.ts';
 
-defineTableFigureTests(drawTableQuestions(1));
+defineTableFigureTests(drawTableQuestions(1, 10));

@@ -71,9 +71,9 @@ export function listMismatches(
   const isPessimistic = timers.isPessimisticAt?.(values) === true;
   const mismatches = compare(measureTimers(experiment, timers));
   // Random runs can miss the extremes of a drawn setting. A search finds only timings that do occur.
-  return mismatches.length === 0
-    ? []
-    : compare(measureTimers(experiment, { hasRareExtremes: true, hasRarePause: true }));
+  if (mismatches.length === 0) return [];
+  const hasRarePause = timers.hasRarePause || mismatches.some((text) => text.startsWith('toleratedPause'));
+  return compare(measureTimers(experiment, { hasRareExtremes: true, ...(hasRarePause && { hasRarePause }) }));
 }
 
 /** The delay each way is a tenth of the timeout, but the round trip at most half of the tolerated one. */

@@ -44,8 +44,10 @@ describe.each(MODELLED_STATES)('$name', ({ name, timers, system, defaults }) => 
     expect(listRoundTripMismatches(timers, system, defaults)).toEqual([]);
   });
 
+  // The other states share their settings with the main one, and the nightly tier draws both ways for them too.
+  const directions = timers.when ? new Rng(0, name).shuffled(DIRECTIONS).slice(0, 1) : DIRECTIONS;
   test.each(
-    DIRECTIONS.flatMap((direction) =>
+    directions.flatMap((direction) =>
       drawChangedValues(system, direction, new Rng(0, name, direction)).slice(0, 1),
     ),
   )('has the figures of its timers at %j', (values) => {

@@ -19,9 +19,10 @@ export interface TableQuestion {
   readonly roundTrip: boolean;
   /** The round-trip time of the link. */
   readonly network: Ms;
+  /** The number of simulated links. */
+  readonly senders: number;
 }
 
-const SENDERS = 30;
 const WARMUP_HEARTBEATS = 1100;
 /** The delay and the jitter of a calm simulated link, and the rounding of a figure. */
 const SLACK_MS: Ms = 5;
@@ -29,7 +30,7 @@ const SLACK_MS: Ms = 5;
 const RATE_FACTOR = 1.25;
 
 /** Draws one question for each built-in detector, and spreads all wrappers over them. */
-export function drawTableQuestions(seed: number): TableQuestion[] {
+export function drawTableQuestions(seed: number, senders: number): TableQuestion[] {
   const rng = new Rng(seed, 'table questions');
   const pick = <T>(values: readonly T[]): T => values[Math.floor(rng.float() * values.length)]!;
   const wrappers = rng.shuffled(detectorWrappers.map(({ name }) => name as keyof WrapperParams));
@@ -64,23 +65,24 @@ export function drawTableQuestions(seed: number): TableQuestion[] {
       transport: pick(['oneshot', 'stream'] as const),
       roundTrip: rng.float() < 2 / 3,
       network: pick([0, 0.2 * interval]),
+      senders,
     };
   });
 }
 
 async function predict(question: TableQuestion, loss: string): Promise<ComparedSetting> {
-  const { spec, network, ...link } = question;
+  const { spec, network, senders: _, ...link } = question;
   return (await tuneSettings({ detectors: [spec], ...link, network: `${network}ms`, loss })).settings[0]!;
 }
 
 async function simulate(
-  { spec, interval, transport, roundTrip, network }: TableQuestion,
+  { spec, interval, transport, roundTrip, network, senders }: TableQuestion,
   intervals: number,
   { faults = [], background = [] }: { faults?: FaultInput[]; background?: FaultInput[] },
 ): Promise<Row> {
   const latency = network > 0 ? [{ fault: 'latency', delay: `${network / 2}ms` }] : [];
   const scenario = {
-    topology: { shape: 'star', senders: SENDERS },
+    topology: { shape: 'star', senders },
     heartbeat: { interval: `${interval}ms`, transport, ...(roundTrip && { roundTrip }) },
     warmup: `${WARMUP_HEARTBEATS * interval}ms`,
     duration: `${intervals * interval}ms`,

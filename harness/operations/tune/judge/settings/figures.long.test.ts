@@ -4,7 +4,7 @@ import { runFromOptions } from '../../../../app/api/run.ts';
 import { tuneSettings } from '../../../../app/api/tune-settings.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 
-/** Each kind of detector is drawn twice, with an interval, a margin and an exchange of its own. */
+/** The detectors whose tolerances are tight, with `fixed` in both exchanges. `laws/table-figures` draws all. */
 function drawSetting(seed) {
   const rng = new Rng(seed, 'setting');
   const interval = [500, 1000, 4000][Math.floor(3 * rng.float())];
@@ -50,7 +50,7 @@ async function countFalsePositives(setting, fault, length, transport) {
   return row.figures.falsePositives;
 }
 
-describe.each(Array.from({ length: 12 }, (_, seed) => drawSetting(seed)))('%j', (setting) => {
+describe.each(Array.from({ length: 7 }, (_, seed) => drawSetting(seed)))('%j', (setting) => {
   const { spec, interval, roundTrip } = setting;
   const predict = async (options) =>
     (await tuneSettings({ detectors: [spec], interval, roundTrip, ...options })).settings[0];
