@@ -98,6 +98,18 @@ export function findLevelCrossingWithRetry(
   }
 }
 
+/** A level is asked this long after a horizon, which is more than the resolution of a deadline. */
+const BEYOND_HORIZON_MS: Ms = 0.002;
+
+/**
+ * Returns the time at which a single level below the threshold proves that a deadline is beyond its horizon, or
+ * `UNREAD` if no proof is needed. Returns undefined if the previous timeout suggests that it needs a search.
+ */
+export function findProofTime(at: Ms, horizon: Ms, previous: LevelCrossing | undefined): Ms | undefined {
+  const time = horizon + BEYOND_HORIZON_MS;
+  return time - at < (previous?.timeout ?? 0) / TICKS_PER_MS ? time : undefined;
+}
+
 /** Returns the times whose levels end a search if the timeout has not changed. */
 export function listLikelyProbes(at: Ms, previous: LevelCrossing | undefined): Ms[] {
   if (!previous || previous.timeout === 0 || previous.timeout > MAX_SILENCE_TICKS) return [];

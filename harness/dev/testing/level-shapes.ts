@@ -1,5 +1,5 @@
 /** Suspicion levels of the shapes that accrual detectors have, for tests of the search for their deadlines. */
-import type { LevelDetector } from '../../base/detector.ts';
+import type { LevelDetector } from '../../base/level-adapter.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 

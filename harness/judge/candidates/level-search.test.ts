@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type Detector, defineDetector, type LevelDetector } from '../../base/detector.ts';
+import { type Detector, defineDetector } from '../../base/detector.ts';
+import type { LevelDetector } from '../../base/level-adapter.ts';
 import { findLevelCrossing } from '../../base/level-search.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { createLevelDetector, LEVEL_SHAPES, type LevelShape } from '../../dev/testing/level-shapes.ts';

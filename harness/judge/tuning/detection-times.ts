@@ -50,15 +50,17 @@ export class DetectionTimeDistribution {
    * Adds the crashes between two heartbeats. Their detection times are uniform on (e − length, e], where e =
    * end + margin · spread. Times below 0 count as 0. The margin is applied later, so one pass serves all
    * configurations of a curve.
+   * @param count the number of such gaps that this one stands for
    */
-  add(end: Ms, spread: Ms, length: Ms): void {
+  add(end: Ms, spread: Ms, length: Ms, count = 1): void {
     if (!(length > 0)) return;
     const at = this.#findCell(end, spread, length);
     const cells = this.#cells;
-    cells[at + 1]! += length;
-    cells[at + 2]! += length * end;
-    cells[at + 3]! += length * spread;
-    cells[at + 4]! += length * length;
+    const weight = count * length;
+    cells[at + 1]! += weight;
+    cells[at + 2]! += weight * end;
+    cells[at + 3]! += weight * spread;
+    cells[at + 4]! += weight * length;
   }
 
   /**

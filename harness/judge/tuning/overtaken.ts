@@ -7,6 +7,7 @@ import type { Detector, FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
+import { forwardAnnouncements, UNREAD } from '../../base/upcoming-heartbeats.ts';
 import type { DeadlineShift, InFlightCrashes, InFlightHeartbeat } from '../candidates/in-flight.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import type { ReplayableSenderLife } from '../scoring/margins/heartbeats.ts';
@@ -23,7 +24,7 @@ interface OvertakenInLife {
 }
 
 /** A new detector, and how to read its latest deadline. */
-interface DeadlineProbe extends Pick<Detector, 'overtaken'> {
+interface DeadlineProbe extends Pick<Detector, 'overtaken' | 'announceHeartbeats'> {
   heartbeat(at: Ms, seq: number, sentAt: Ms): unknown;
   read(): DeadlineShift;
 }
@@ -68,6 +69,8 @@ function measureShift(
   { at, seq, sentAt }: IncarnationHeartbeats,
   inFlight: readonly InFlightHeartbeat[],
 ): DeadlineShift {
+  const horizonOf = (row: number): Ms => (row === at.length - 1 ? Number.POSITIVE_INFINITY : UNREAD);
+  probe.announceHeartbeats?.({ at, seq, sentAt, from: 0, to: at.length, horizonOf });
   for (let row = 0; row < at.length; row++) probe.heartbeat(at[row]!, seq[row]!, sentAt[row]!);
   const before = probe.read();
   let newest = -1;
@@ -127,6 +130,7 @@ export function createDetectorProbe(detector: Detector): DeadlineProbe {
     heartbeat: (at, seq, sentAt) => {
       deadline = detector.heartbeat(at, seq, sentAt);
     },
+    ...forwardAnnouncements(detector),
     overtaken: (at, seq, sentAt) => detector.overtaken?.(at, seq, sentAt),
     read: () => ({ centre: deadline, spread: 0 }),
   };

@@ -23,7 +23,7 @@ import { groupOvertakenByBase } from '../margins/overtaken.ts';
 import type { PairScoringContext } from '../observation.ts';
 
 /** Knows the mean to 0.5% of an interval, and puts 160 crashes beyond the p99. */
-const CRASHES_PER_RUN = 16_384;
+export const CRASHES_PER_RUN: number = 16_384;
 /** With these two, a long run has up to four times as many, which take 0.5 MB for each configuration. */
 const MIN_CRASHES_PER_TRIAL = 32;
 const MAX_TRIALS = 2048;
