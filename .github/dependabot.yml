@@ -7,9 +7,7 @@ updates:
       interval: weekly
     versioning-strategy: increase
     ignore:
-      # Update these by hand, together with their checksums in harness/app/cli/pinned-node/install.ts.
-      - dependency-name: node-linux-*
-      # The types follow the major version of the pinned Node.js.
+      # The types follow the major version of Node.js in package.json.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
     # The packages of a group require matching versions of each other.
@@ -44,6 +42,6 @@ updates:
     schedule:
       interval: weekly
     ignore:
-      # The image follows the major version of the pinned Node.js.
+      # The image follows the major version of Node.js in package.json.
       - dependency-name: node
         update-types: ['version-update:semver-major']

@@ -54,15 +54,10 @@ test('a class that reads Temporal.Now gets the trial’s time too', async () => 
       heartbeat() { this.last = Temporal.Now.instant().epochMilliseconds; }
       isAvailable() { return Temporal.Now.instant().epochMilliseconds - this.last < 2500; }
     }`,
-    // Before version 26, Node.js has Temporal only behind a flag, which NODE_OPTIONS does not accept.
-    'temporal.cjs': `if (!globalThis.Temporal) {
-      require('node:v8').setFlagsFromString('--harmony-temporal');
-      globalThis.Temporal = require('node:vm').runInNewContext('Temporal');
-    }`,
   });
   const { stdout } = await spawnFlatline(
     ['detectors', 'check', './wrapped.ts', '--like', 'fixed:timeout=2500ms', '--json'],
-    { cwd, env: { NODE_OPTIONS: '--require ./temporal.cjs' } },
+    { cwd },
   );
   expect(JSON.parse(stdout)).toMatchObject([{ like: { verdict: 'alike' } }]);
 });

@@ -1,6 +1,6 @@
 /** Replaces the wall clock of a process that runs the user's code, live or in virtual time. */
 import type { Ms } from '../../base/model/cluster.ts';
-import { createTemporalNowMethods, findTemporal } from '../../base/temporal-clock.ts';
+import { createTemporalNowMethods } from '../../base/temporal-clock.ts';
 
 /** The wall clock at the start of every simulation. It is fixed, so that results repeat. */
 export const VIRTUAL_CLOCK_EPOCH: Ms = Date.UTC(2030, 0, 1);
@@ -31,8 +31,7 @@ function replaceDate(now: () => Ms): void {
 
 /** `Temporal.Now` reads the clock without `Date`. */
 function replaceTemporalClock(readWallClock: () => Ms): void {
-  const temporal = findTemporal();
-  if (temporal) Object.assign(temporal.Now, createTemporalNowMethods(temporal, readWallClock));
+  Object.assign(Temporal.Now, createTemporalNowMethods(readWallClock));
 }
 
 /** Without a date, `Intl.DateTimeFormat` reads the clock without `Date`. */

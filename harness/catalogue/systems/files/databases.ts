@@ -30,13 +30,11 @@ function describeIfOpensFile([sql]: unknown[]): string | undefined {
   return OPENS_FILE.test(code) ? 'ATTACH or VACUUM INTO of SQLite' : undefined;
 }
 
-/** @param sqlite the module `node:sqlite` or its binding. Early releases of Node.js 26 have only the old name. */
+/** @param sqlite the module `node:sqlite` or its binding */
 export function redirectDatabases(redirection: FileRedirection, sqlite: object): void {
-  const [name, ...aliases] = ['Database', 'DatabaseSync'].filter((known) => known in sqlite);
-  if (name === undefined) throw new Error('node:sqlite has no known class for databases');
-  redirection.redirect(sqlite, name, { paths: [openDatabase], track: trackWrite(0) });
-  const value = Reflect.get(sqlite, name) as { prototype: object };
-  for (const alias of aliases) Object.defineProperty(sqlite, alias, { value });
+  redirection.redirect(sqlite, 'Database', { paths: [openDatabase], track: trackWrite(0) });
+  const value = Reflect.get(sqlite, 'Database') as { prototype: object };
+  if ('DatabaseSync' in sqlite) Object.defineProperty(sqlite, 'DatabaseSync', { value });
   for (const method of ['exec', 'prepare']) redirection.guard(value.prototype, method, describeIfOpensFile);
   redirection.redirect(value.prototype, 'location', { paths: [], restore: toVisible });
   redirection.redirect(sqlite, 'backup', {

@@ -28,7 +28,7 @@ async function simulate(node: string): Promise<string> {
 
 let pinnedMetrics: Promise<string> | undefined;
 
-for (const version of ['26.0.0']) {
+for (const version of ['26.15.0']) {
   test.skipIf(process.platform !== 'linux')(`Node.js ${version} gives the same metrics`, async () => {
     const release = { [NODE_PACKAGE]: version };
     const folder = createTestFolder();

@@ -155,7 +155,7 @@ export interface LoadCache {
 
 interface EsModuleLoader {
   loadCache: LoadCache;
-  /** Reads a module's source and format. Older versions of Node.js return a promise. */
+  /** Reads a module's source and format. */
   load(url: string, context: { readonly importAttributes?: { readonly type?: string } }): object;
 }
 

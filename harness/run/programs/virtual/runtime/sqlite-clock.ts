@@ -27,9 +27,7 @@ const FIRST_USES = ['exec', 'prepare', 'function', 'createTagStore'];
 
 export function installSqliteClock(): void {
   if (!isBuiltin('node:sqlite')) return;
-  const binding = internalBinding<Record<string, typeof DatabaseSync>>('sqlite');
-  // Early releases of Node.js 26 have only the old name.
-  const Database = binding['Database'] ?? binding['DatabaseSync']!;
+  const { Database } = internalBinding<{ Database: typeof DatabaseSync }>('sqlite');
   const { function: defineFunction, prepare } = Database.prototype;
   const statements = new Map<string, StatementSync>();
   const preparedConnections = new WeakSet<DatabaseSync>();

@@ -31,10 +31,7 @@ interface WriteRequest {
   readonly writeStatus?: null;
 }
 
-/**
- * Node.js 26.0 passes a request to each write, and expects a status. Later releases pass null, and expect a
- * request in return if the write has to wait.
- */
+/** A write that has to wait returns its request. */
 type WriteOutcome = UvStatus | WriteRequest;
 
 interface ConnectRequest {
@@ -46,7 +43,6 @@ interface StreamBinding {
   readonly streamBaseState: Int32Array;
   readonly kBytesWritten: number;
   readonly kLastWriteWasAsync: number;
-  /** Exists only in the versions that pass no request. */
   readonly kLastWriteErr: number;
 }
 
@@ -57,8 +53,7 @@ const { owner_symbol: socketKey } = internalBinding<{ owner_symbol: symbol }>('s
 const { ErrnoException } = requireInternal<{
   ErrnoException: new (status: UvStatus, syscall: string) => Error;
 }>('internal/errors');
-/** Not every version of Node.js has `reusePort`. */
-const { UV_TCP_REUSEPORT = 0 } = internalBinding<{ constants: { UV_TCP_REUSEPORT?: number } }>(
+const { UV_TCP_REUSEPORT } = internalBinding<{ constants: { UV_TCP_REUSEPORT: number } }>(
   'tcp_wrap',
 ).constants;
 
@@ -317,36 +312,36 @@ export class TcpHandle extends JSStream {
     return 0;
   }
 
-  #writeForSocket(given: WriteRequest | null, data: Uint8Array): WriteOutcome {
-    const request: WriteRequest = given ?? { writeStatus: null };
+  #writeForSocket(data: Uint8Array): WriteOutcome {
+    const request: WriteRequest = { writeStatus: null };
     const status = this.#write(data, (final) => request.oncomplete?.(final));
-    if (given || status !== 0 || !this.#pendingWrite) return status;
+    if (status !== 0 || !this.#pendingWrite) return status;
     streamBaseState[kLastWriteErr] = 0;
     return request;
   }
 
-  writeBuffer(request: WriteRequest | null, data: Uint8Array): WriteOutcome {
-    return this.#writeForSocket(request, data);
+  writeBuffer(_request: null, data: Uint8Array): WriteOutcome {
+    return this.#writeForSocket(data);
   }
 
-  writeUtf8String(request: WriteRequest | null, text: string): WriteOutcome {
-    return this.#writeForSocket(request, Buffer.from(text, 'utf8'));
+  writeUtf8String(_request: null, text: string): WriteOutcome {
+    return this.#writeForSocket(Buffer.from(text, 'utf8'));
   }
 
-  writeLatin1String(request: WriteRequest | null, text: string): WriteOutcome {
-    return this.#writeForSocket(request, Buffer.from(text, 'latin1'));
+  writeLatin1String(_request: null, text: string): WriteOutcome {
+    return this.#writeForSocket(Buffer.from(text, 'latin1'));
   }
 
-  writeAsciiString(request: WriteRequest | null, text: string): WriteOutcome {
-    return this.#writeForSocket(request, Buffer.from(text, 'ascii'));
+  writeAsciiString(_request: null, text: string): WriteOutcome {
+    return this.#writeForSocket(Buffer.from(text, 'ascii'));
   }
 
-  writeUcs2String(request: WriteRequest | null, text: string): WriteOutcome {
-    return this.#writeForSocket(request, Buffer.from(text, 'ucs2'));
+  writeUcs2String(_request: null, text: string): WriteOutcome {
+    return this.#writeForSocket(Buffer.from(text, 'ucs2'));
   }
 
   /** @param entries buffers if `areAllBuffers`, and otherwise each chunk followed by its encoding */
-  writev(request: WriteRequest | null, entries: (Buffer | string)[], areAllBuffers: boolean): WriteOutcome {
+  writev(_request: null, entries: (Buffer | string)[], areAllBuffers: boolean): WriteOutcome {
     const buffers: Buffer[] = [];
     for (let index = 0; index < entries.length; index += areAllBuffers ? 1 : 2) {
       const chunk = entries[index]!;
@@ -354,7 +349,7 @@ export class TcpHandle extends JSStream {
         typeof chunk === 'string' ? Buffer.from(chunk, entries[index + 1] as BufferEncoding) : chunk,
       );
     }
-    return this.#writeForSocket(request, Buffer.concat(buffers));
+    return this.#writeForSocket(Buffer.concat(buffers));
   }
 
   /** The way in which TLS and HTTP/2 write. */
@@ -391,7 +386,7 @@ export class TcpHandle extends JSStream {
     return 0;
   }
 
-  /** The times are in seconds. Only some versions of Node.js pass `interval` and `count`. */
+  /** The times are in seconds. */
   setKeepAlive(isOn: unknown, idle: unknown, interval?: unknown, count?: unknown): UvStatus {
     const options = this.#keepAlive;
     if (!this.#hasSocket) {

@@ -19,9 +19,8 @@ const MAX_REQUESTED_BUFFER_BYTES = 4_194_304;
 const MIN_BUFFER_BYTES = { receive: 2304, send: 4608 };
 const MAX_TTL = 255;
 
-/** Not every version of Node.js has `reusePort`. */
-const { UV_UDP_REUSEADDR, UV_UDP_REUSEPORT = 0 } = internalBinding<{
-  constants: { UV_UDP_REUSEADDR: number; UV_UDP_REUSEPORT?: number };
+const { UV_UDP_REUSEADDR, UV_UDP_REUSEPORT } = internalBinding<{
+  constants: { UV_UDP_REUSEADDR: number; UV_UDP_REUSEPORT: number };
 }>('udp_wrap').constants;
 
 /** A connected socket passes no destination. */
