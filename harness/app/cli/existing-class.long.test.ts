@@ -88,3 +88,26 @@ test.each(['SIGINT', 'SIGTERM'])(
     expect(exitCode).toBe(130);
   },
 );
+
+test.for([
+  ['computes', 'for (;;);'],
+  ['waits', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'],
+])('SIGTERM ends a run whose detector %s forever in the main thread', async ([, block]) => {
+  const cwd = createProject();
+  writeTestFiles(cwd, {
+    'blocking.mjs': `import { writeFileSync } from 'node:fs';
+    import { defineDetector } from 'flatline';
+    const heartbeat = () => {
+      writeFileSync('hanging', '');
+      ${block}
+    };
+    export default defineDetector({ create: () => ({ heartbeat }) });`,
+  });
+  const run = spawnFlatline(['run', 'crash', '-d', './blocking.mjs', '--simulate'], { cwd });
+  await expect.poll(() => existsSync(join(cwd, 'hanging')), { timeout: 60_000 }).toBe(true);
+  run.kill('SIGTERM');
+  expect(await run).toMatchObject({
+    exitCode: 130,
+    stderr: 'error: interrupted before a result was available [interrupted]',
+  });
+});

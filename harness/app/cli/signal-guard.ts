@@ -1,0 +1,85 @@
+/**
+ * A signal handler runs only when the event loop turns, which a slow detector can prevent for minutes. So a thread
+ * listens too. If the main thread stays blocked after a signal, the inspector calls a handler on top of its code.
+ */
+import { closeSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { getCallSites } from 'node:util';
+import { Worker } from 'node:worker_threads';
+import type { Ms } from '../../base/model/cluster.ts';
+import { packageRoot } from '../../base/util/host.ts';
+
+export const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
+
+const GUARD = {
+  signals: STOP_SIGNALS,
+  /** A global that the inspector can reach. */
+  handlerKey: 'flatline.blocked',
+  pollPeriod: 100 as Ms,
+  maxBlockedTime: 1000 as Ms,
+};
+/** flatline's own code may be saving results, so it gets this much more. A busy machine does not use that up. */
+const MAX_OWN_CPU_MS: Ms = 600;
+const MAX_STACK_FRAMES = 200;
+/** The module in which flatline waits for an external program. */
+const PROGRAM_PIPE = '/program-pipe.';
+
+/** Call it only after adding listeners for `STOP_SIGNALS`, which then no longer end the process by default. */
+export function guardSignals(exit: () => never): void {
+  let cpuTimeWhenFound: Ms | undefined;
+  Object.defineProperty(globalThis, Symbol.for(GUARD.handlerKey), {
+    value(): void {
+      const cpuTime = process.threadCpuUsage().user / 1000;
+      cpuTimeWhenFound ??= cpuTime;
+      if (cpuTime - cpuTimeWhenFound < MAX_OWN_CPU_MS && !isInUserCode()) return;
+      // Node.js would go on to say that it waits for a debugger.
+      process.once('exit', () => closeSync(2));
+      exit();
+    },
+  });
+  const thread = new Worker(`(${listenInThread})(require)`, {
+    eval: true,
+    workerData: GUARD,
+    execArgv: ['--expose-internals'],
+    env: {},
+  });
+  // Without the thread, signals are still handled whenever the event loop turns.
+  thread.on('error', () => undefined);
+  thread.on('message', () => {
+    cpuTimeWhenFound = undefined;
+    thread.postMessage('awake');
+  });
+  thread.unref();
+}
+
+function isInUserCode(): boolean {
+  const root = `${pathToFileURL(packageRoot())}/`;
+  const isOwn = (script: string): boolean =>
+    script.startsWith(root)
+      ? !script.includes(PROGRAM_PIPE)
+      : /^$|^node:|[\\/]node_modules[\\/]/.test(script);
+  return !getCallSites(MAX_STACK_FRAMES).every(({ scriptName }) => isOwn(scriptName));
+}
+
+/** Runs in the thread from its source text, which starts faster than a module. It can use no outer name. */
+function listenInThread(load: NodeJS.Require): void {
+  const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
+  const { signals, handlerKey, pollPeriod, maxBlockedTime } = workerData as typeof GUARD;
+  let blockedTime: Ms = 0;
+  const poll = (): void => {
+    if (blockedTime === 0) parentPort!.postMessage('ping');
+    blockedTime += pollPeriod;
+    if (blockedTime <= maxBlockedTime) return;
+    const session = new (process.getBuiltinModule('node:inspector').Session)();
+    session.connectToMainThread();
+    session.post('Runtime.evaluate', { expression: `this[Symbol.for('${handlerKey}')]()` });
+    session.disconnect();
+  };
+  parentPort!.on('message', () => {
+    blockedTime = 0;
+  });
+  // Node.js connects signals to `process` only in the main thread.
+  process.on('newListener', load('internal/process/signal').startListeningIfSignal);
+  const signalled = signals.map((signal) => new Promise((resolve) => process.on(signal, resolve)));
+  void Promise.race(signalled).then(() => setInterval(poll, pollPeriod));
+}
