@@ -1,5 +1,5 @@
 /**
- * Chooses the heartbeats after which a replay assumes crashes, for a detector whose deadlines are expensive. A
+ * Chooses the heartbeats after which a replay assumes crashes, on a trace that has more than it needs. A
  * heartbeat's chance is proportional to the time until the next is sent, so no outage is left out.
  */
 import type { Ms } from '../../base/model/cluster.ts';
@@ -19,6 +19,7 @@ export interface CrashSample {
  */
 export function weighHeartbeat({ spacing, offset }: CrashSample, index: number, length: Ms): number {
   if (length >= spacing) return 1;
-  const draw = ((offset + index) * GOLDEN_RATIO_CONJUGATE) % 1;
+  const turns = (offset + index) * GOLDEN_RATIO_CONJUGATE;
+  const draw = turns - Math.floor(turns);
   return draw * spacing < length ? spacing / length : 0;
 }

@@ -1,6 +1,6 @@
 /** Creates a candidate from a loaded detector. The site runs this code in a browser, so it loads no files. */
 
-import type { Detector, DetectorDefinition } from '../../base/detector.ts';
+import type { Detector, DetectorContext, DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { messageWithSourceLocation } from '../../base/util/error-place.ts';
@@ -76,10 +76,11 @@ export function smokeTestDetector(
   definition: DetectorDefinition,
   params: Record<string, unknown>,
   interval: Ms,
+  context: DetectorContext = { interval },
 ): void {
   rejectIdleTimers(definition, params, interval);
   const create = (): Detector => {
-    const detector = definition.create(params, { interval });
+    const detector = definition.create(params, context);
     if (typeof detector?.heartbeat === 'function') return detector;
     throw new TypeError(
       `the detector has no heartbeat() method${didYouMean('heartbeat', Object.keys(detector ?? {}))}`,

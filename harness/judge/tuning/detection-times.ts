@@ -8,7 +8,10 @@
  * Similar components are merged into one with their weighted means, so memory does not grow with the trace.
  * Quantiles stay exact to a small part of a heartbeat interval.
  */
+
 import type { Ms } from '../../base/model/cluster.ts';
+import { sum } from '../../base/stats/arrays.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 
 /**
  * The precision, in bits of the mantissa, to which the upper ends of two uniform distributions of detection
@@ -53,10 +56,10 @@ export class DetectionTimeDistribution {
    * @param count the number of such gaps that this one stands for
    */
   add(end: Ms, spread: Ms, length: Ms, count = 1): void {
-    if (!(length > 0)) return;
+    const weight = count * length;
+    if (!(weight > 0)) return;
     const at = this.#findCell(end, spread, length);
     const cells = this.#cells;
-    const weight = count * length;
     cells[at + 1]! += weight;
     cells[at + 2]! += weight * end;
     cells[at + 3]! += weight * spread;
@@ -262,9 +265,12 @@ class Distribution {
 /** One table serves all configurations, because allocating it takes longer than filling it. */
 const distribution = new Distribution();
 
+/** The points of a curve share their components. */
+const sumOnce = memoizeWeak((weights: Float64Array) => sum(weights));
+
 function sumWeights(mixture: readonly MixturePart[]): number {
   let totalWeight = 0;
-  for (const { components } of mixture) for (const weight of components.weights) totalWeight += weight;
+  for (const { components } of mixture) totalWeight += sumOnce(components.weights);
   return totalWeight;
 }
 

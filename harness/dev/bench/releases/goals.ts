@@ -6,6 +6,7 @@ import type { Goal, Workload } from './comparison.ts';
 const RELEASE_0_7 = { kind: 'package', label: '0.7.0', commit: '486e189d' } as const;
 const RELEASE_0_9 = { kind: 'package', label: '0.9.0', commit: '4cc48fe4' } as const;
 const RELEASE_0_11 = { kind: 'package', label: '0.11.0', commit: 'f57973e0c' } as const;
+const RELEASE_0_12 = { kind: 'package', label: '0.12.0', commit: 'c612ffbe' } as const;
 const BARE_LOOP = {
   kind: 'script',
   label: 'a bare loop',
@@ -25,7 +26,48 @@ const SUITE = 'run --suite connection --simulate';
 const PROGRAM_WARM_UP: Workload = { command: 'run idle --simulate --system ./readme/heartbeat.mjs' };
 const DETECTOR_WARM_UP: Workload = { command: 'run crash --simulate 1m' };
 
+/** The commands that write the traces on which `tune` is measured. */
+export const TRACE_COMMANDS: readonly string[] = [
+  'trace generate --model wifi --for 24h -o day.fltrace',
+  'trace generate --interval 1s --count 40000 --loss 2% --delay lognormal:median=20ms,sigma=0.5 -o short.fltrace',
+];
+
+const AKKA = 'akka:pause=2s,minStd=100ms,window=200';
+/** Each style of a user's class, and the same rule built in: as it is, and with one parameter left to tune. */
+const CLASSES = {
+  polled: { own: './polled.js', same: AKKA, tunable: AKKA },
+  timer: { own: './timer.js', same: 'fixed:2500ms', tunable: 'fixed' },
+  sweeping: {
+    own: './sweep.js:period=700ms',
+    same: 'fixed:2500ms,check=700ms',
+    tunable: 'fixed:check=700ms',
+  },
+};
+const CLASS_FIT = 'run --interval 1s --fault loss:2% --budget 10/h --simulate --fit';
+const CLASS_TUNE = 'tune short.fltrace --no-cache --target false_positive_rate<10/h';
+
+function compareClass(command: string, own: string, label: string, cpuSeconds: number): Goal {
+  const workload = { command: `${command} -d ${label}` };
+  return {
+    command: `${command} -d ${own}`,
+    warmUp: { command: `run crash --simulate 1m -d ${own} ${label}` },
+    peers: [{ kind: 'workload', label, workload, maxRatios: { cpuSeconds } }],
+  };
+}
+
+const CLASS_GOALS = Object.entries(CLASSES).flatMap(([style, { own, same, tunable }]): [string, Goal][] => [
+  [`${style}-run`, compareClass(RANKING, own, same, 2)],
+  [`${style}-fit`, compareClass(CLASS_FIT, own, tunable, 4)],
+  [`${style}-tune`, compareClass(CLASS_TUNE, own, tunable, 4)],
+]);
+
 export const GOALS: Readonly<Record<string, Goal>> = {
+  ...Object.fromEntries(CLASS_GOALS),
+  'tune-day': {
+    command: 'tune day.fltrace --no-cache',
+    warmUp: { command: 'tune short.fltrace --no-cache -d fixed' },
+    peers: [{ ...RELEASE_0_12, maxRatios: { cpuSeconds: 0.75 } }],
+  },
   'one-line': {
     command: ONE_LINE_RUN,
     warmUp: { command: `${ONE_LINE_RUN} 1h` },
@@ -49,12 +91,12 @@ export const GOALS: Readonly<Record<string, Goal>> = {
   ranking: {
     command: `${RANKING} -d fixed:3.25s phi:8 akka`,
     warmUp: { command: `${RANKING} 1h -d fixed:3.25s phi:8 akka` },
-    peers: [{ ...RELEASE_0_11, maxRatios: { cpuSeconds: 0.7, peakMegabytes: 1.2 } }],
+    peers: [{ ...RELEASE_0_12, maxRatios: { cpuSeconds: 1, peakMegabytes: 1.2 } }],
   },
   fit: {
     command: `${RANKING} -d fixed phi akka --fit`,
     warmUp: DETECTOR_WARM_UP,
-    peers: [{ ...RELEASE_0_11, maxRatios: { cpuSeconds: 0.6, peakMegabytes: 1.2 } }],
+    peers: [{ ...RELEASE_0_12, maxRatios: { cpuSeconds: 0.8, peakMegabytes: 1.2 } }],
   },
   sweep: {
     command: `${RANKING} -d fixed:timeout=${TWENTY_TIMEOUTS}`,

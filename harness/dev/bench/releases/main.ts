@@ -12,7 +12,7 @@ import { extractGuideExampleFiles } from '../../testing/guides.ts';
 import { writeTestFiles } from '../../testing/projects.ts';
 import { printBenchmarkHeader, printGoal, printLine, printRow } from '../print.ts';
 import { type Bench, measureGoal, runWorkload, takeTurns } from './comparison.ts';
-import { GOALS } from './goals.ts';
+import { GOALS, TRACE_COMMANDS } from './goals.ts';
 import { measureTcpPingPong, measureWsPingPong } from './loopback.ts';
 import { buildCurrentPackage } from './packages.ts';
 
@@ -20,6 +20,7 @@ const PACKAGES = { ws: '8.23.4', 'graceful-fs': '4.2.11' };
 const TEMPLATE = new URL('../../../app/cli/templates/heartbeat.mjs', import.meta.url);
 const PRODUCTION_SCENARIOS = new URL('../../testdata/production', import.meta.url);
 const BUSY_PROGRAMS = new URL('../../testdata/busy', import.meta.url);
+const CLASSES = new URL('../../testdata/classes', import.meta.url);
 
 /** Each subject has the interval at which both ends together send four messages a second. */
 const MESSAGES_PER_HOUR = 4 * 3600;
@@ -60,12 +61,14 @@ async function measureAll(): Promise<void> {
   writeTestFiles(folder, extractGuideExampleFiles('docs/applications.md'));
   cpSync(PRODUCTION_SCENARIOS, folder, { recursive: true });
   cpSync(BUSY_PROGRAMS, folder, { recursive: true });
+  cpSync(CLASSES, folder, { recursive: true });
   writeTestFiles(folder, {
     'package.json': { type: 'module' },
     'chatty-node.js': "export { client } from './chatty.js';",
     'graceful.ts': "import 'graceful-fs';\nexport { path, server } from './server.flatline.ts';",
   });
   copyFileSync(TEMPLATE, join(folder, 'heartbeat.mjs'));
+  for (const command of TRACE_COMMANDS) await runWorkload(bench, { command });
   for (const name of positionals.length > 0 ? positionals : Object.keys(GROUPS)) await GROUPS[name]!();
 }
 
