@@ -39,7 +39,9 @@ test('a detector that is passed as an object is not measured, so its state stays
     // The timeout varies, because a constant one is probed at length before its rate is calculated.
     create: () => ({ heartbeat: (at) => at + 500 + (heartbeats++ % 2) }),
   });
-  const { overhead } = (await run({ scenario, detectors: [counting], simulate: true })).candidate(counting);
+  const { overhead } = (
+    await run({ scenario: { ...scenario, warmup: '5s' }, detectors: [counting], simulate: true })
+  ).candidate(counting);
   expect(overhead.notMeasured).toMatch(/passed as an object/);
   // Measuring the detector's memory alone would have fed it over 100,000 heartbeats.
   expect(heartbeats).toBeLessThan(10_000);

@@ -15,7 +15,8 @@ test('the suite ci probes a program once, not for each scenario', async () => {
   const cwd = createProgramFolder(TIMEOUT, FIXED);
   const args = ['run', '--suite', 'ci', '--simulate', '-d', './mine', ...SINGLE_JOB_FLAGS];
   expect((await flatline([...args, ...JSON_REPORTER_ONLY_FLAGS], { cwd })).exitCode).toBe(0);
-  expect(countHeartbeats(cwd)).toBeLessThan(4000);
+  // Three scenarios expect a suspicion, for which one detector is aged.
+  expect(countHeartbeats(cwd) - 3 * 100_000).toSatisfy((count) => count > 0 && count < 4000);
 });
 
 test.each([

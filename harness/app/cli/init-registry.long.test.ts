@@ -65,7 +65,7 @@ test('each call of flatline in the workflow fails, and downloads nothing', async
   const steps = Object.values(jobs).flatMap((job) =>
     job.steps.filter(({ run }) => run?.includes('flatline')),
   );
-  expect(steps).toHaveLength(4);
+  expect(steps).toHaveLength(3);
   for (const step of steps) {
     const { exitCode, output } = await runWithoutFlatline(step, registry);
     expect(exitCode, `${step.run}\n${output}`).toBe(1);

@@ -14,6 +14,7 @@ import { readTrialEvidence } from './runs/trace-evidence.ts';
 const TOO_LARGE = ['crash-of-100', 'crash-of-1000', 'crash-of-10000'];
 /** These have faults on single heartbeats, which a stream refuses or retransmits (see `stream-loss.test.ts`). */
 const ONESHOT_ONLY = [
+  'ci-partition',
   'datagrams',
   'equal-traffic',
   'lossy-link',

@@ -294,12 +294,7 @@ const RECIPES: readonly RecipeEntry[] = [
       '< 1/day': erringPerHour(1 / 24, 0, { timeout: 8000 }),
     }),
   ],
-  [
-    'docs/scenarios.md',
-    '# outage.yaml',
-    // The limit runs from the start of the phase, and a crash comes up to one interval later.
-    withDetectors({ suspected: detectingIn(7000, 1, { delay: 1030 }) }),
-  ],
+  ['docs/scenarios.md', '# outage.yaml', withDetectors({ suspected: detectingIn(7000, 1, { delay: 30 }) })],
   [
     'docs/chaos.md',
     '# strict.yaml',
