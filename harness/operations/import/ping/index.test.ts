@@ -207,3 +207,26 @@ test('failures after the last numbered line stop the import', async () => {
     where: 'x.log:3',
   });
 });
+
+test.each([
+  [65_000, 100],
+  [66_000, 100],
+  [140_000, 102],
+  [66_000, 150],
+])('keeps an outage of %i requests, one every %i ms, although their numbers wrap', async (missed, pace) => {
+  const line = (seq, at) =>
+    `[${(1.79e9 + at / 1000).toFixed(6)}] 64 bytes from 10.0.0.1: icmp_seq=${seq % 65_536} ttl=64 time=1 ms\n`;
+  const before = Array.from({ length: 1000 }, (_, i) => line(1 + i, 100 * i));
+  const after = Array.from({ length: 1000 }, (_, i) =>
+    line(1001 + missed + i, 100 * (1000 + i) + pace * missed),
+  );
+  const imported = importLogText([...before, ...after].join(''));
+  if (pace === 150)
+    await expect(imported).rejects.toMatchObject({ fix: expect.stringContaining('--long-gaps') });
+  else
+    expect((await imported).imported).toMatchObject({
+      lost: missed,
+      breaks: [],
+      silences: { 0: { length: pace * missed + 100 } },
+    });
+});

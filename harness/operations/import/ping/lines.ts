@@ -41,7 +41,7 @@ const UNKNOWN_HOST =
   /ping6?: (?!connect|send|socket)([\w.-]+): |(?:unknown host|cannot resolve|bad address|could not find host) '?([\w.-]*\w)/;
 
 /** ICMP sequence numbers have 16 bits, so they wrap around at this value. */
-const SEQ_MODULUS = 65_536;
+export const ICMP_SEQ_MODULUS = 65_536;
 /**
  * A sequence number at most this far below the highest so far is a late reply. A lower number means that the
  * counter wrapped around. The value, an eighth of the counter's range, is a judgement call.
@@ -151,5 +151,9 @@ export function isPingStatusLine(line: string): boolean {
  */
 export function unwrapIcmpSequence(icmpSeq: number, highestSoFar: number): number {
   const ahead = icmpSeq - highestSoFar + MAX_ICMP_REORDER_DISTANCE;
-  return highestSoFar + (((ahead % SEQ_MODULUS) + SEQ_MODULUS) % SEQ_MODULUS) - MAX_ICMP_REORDER_DISTANCE;
+  return (
+    highestSoFar +
+    (((ahead % ICMP_SEQ_MODULUS) + ICMP_SEQ_MODULUS) % ICMP_SEQ_MODULUS) -
+    MAX_ICMP_REORDER_DISTANCE
+  );
 }

@@ -3,6 +3,7 @@ import { quoteInputLine } from '../../../base/unread.ts';
 import type { ImportJob } from '../define.ts';
 import type { LineFieldParser } from '../lines.ts';
 import {
+  ICMP_SEQ_MODULUS,
   MAX_ICMP_REORDER_DISTANCE,
   parseUnixPingLine,
   splitJoinedPingLines,
@@ -21,6 +22,8 @@ type LineOfKind<Kind> = Extract<UnixPingLine, { readonly kind: Kind }>;
 const MAX_REMEMBERED_SEQ = 1024;
 /** A reply this many times later than an earlier run's pace predicts starts a new run. A judgement call. */
 const MAX_STEP_RATIO = 10;
+/** Ping's pace may change by this fraction while it gets no replies. A judgement call. */
+const MAX_PACE_ERROR = 0.05;
 
 export class UnixPingReader {
   /** The number of replies without a round-trip time. */
@@ -97,7 +100,7 @@ export class UnixPingReader {
     const isContinued = open !== undefined && (reply.isDuplicate || !this.#isRestart(open, icmpSeq, line));
     if (open && !isContinued) this.#noteStep(open);
     const run = isContinued ? open : runs.beginWithoutHeader(line, reply.address);
-    const seq = unwrap(run, icmpSeq);
+    const seq = unwrap(run, icmpSeq, line);
     if (seq < MAX_REMEMBERED_SEQ) this.#getAnswered(run).add(seq);
     runs.addPrefix(run, reply.prefix, line);
     if (reply.roundTrip === undefined) this.untimed++;
@@ -114,7 +117,7 @@ export class UnixPingReader {
     // Without headers, the same error for the same first request is the next run of `ping -c 1`.
     const isRepeated = open !== undefined && !open.hasHeader && icmpSeq <= 1 && open.highest >= icmpSeq;
     const run = open && !isRepeated ? open : runs.beginWithoutHeader(line, undefined);
-    runs.addUnanswered(run, unwrap(run, icmpSeq), line);
+    runs.addUnanswered(run, unwrap(run, icmpSeq, line), line);
   }
 
   #addSummary({ transmitted, received, total, prefix }: LineOfKind<'summary'>, line: PingLogLine): void {
@@ -160,7 +163,7 @@ export class UnixPingReader {
 
   /** Returns whether a reply starts a new run: its number was answered before, or is too low to be late. */
   #isRestart(run: PingRun, icmpSeq: number, line: PingLogLine): boolean {
-    const seq = unwrap(run, icmpSeq);
+    const seq = unwrap(run, icmpSeq, line);
     if (icmpSeq <= 1 && Number.isFinite(run.highest) && seq - run.highest > MAX_ICMP_REORDER_DISTANCE)
       return true;
     if (!run.hasHeader && seq <= run.highest && this.#runs.hasTimeAfter(run)) return true;
@@ -187,6 +190,14 @@ export class UnixPingReader {
   }
 }
 
-function unwrap({ highest }: PingRun, icmpSeq: number): number {
-  return Number.isFinite(highest) ? unwrapIcmpSequence(icmpSeq, highest) : icmpSeq;
+/** After an outage in which the numbers wrapped around, only the time shows how often they did. */
+function unwrap(run: PingRun, icmpSeq: number, { stamp }: PingLogLine): number {
+  const { highest, firstStamped: first, lastStamped: last } = run;
+  const seq = Number.isFinite(highest) ? unwrapIcmpSequence(icmpSeq, highest) : icmpSeq;
+  // The next number shows that ping was suspended, and the first that it restarted.
+  if (!stamp || !first || !last || seq === highest + 1 || icmpSeq <= 1) return seq;
+  const due = ((stamp.at - last.stamp.at) * (last.seq - first.seq)) / (last.stamp.at - first.stamp.at);
+  const wraps = Math.round((last.seq + due - seq) / ICMP_SEQ_MODULUS);
+  const unwrapped = seq + wraps * ICMP_SEQ_MODULUS;
+  return wraps > 0 && Math.abs(unwrapped - last.seq - due) < MAX_PACE_ERROR * due ? unwrapped : seq;
 }

@@ -51,7 +51,8 @@ export function surveyRows(probes: ProbeColumns, interval: Ms, log: LogDescripti
     const wentOn = !hasRestart && 1000 * interval * countSkipped(row) > length / 2;
     // A program that numbers its own requests was running, although it wrote no line for them.
     if (wentOn && log.numbering === 'logger') return [];
-    const hasFailed = everAnswers && (latency[row - 1] === LOST || latency[row] === LOST);
+    const hasSkipped = !hasRestart && countSkipped(row) > MIN_LONG_GAP_INTERVALS;
+    const hasFailed = hasSkipped || (everAnswers && (latency[row - 1] === LOST || latency[row] === LOST));
     return [
       { from: time[row - 1]!, until: time[row]!, row, suggestsOutage: wentOn || hasFailed, hasRestart },
     ];

@@ -97,3 +97,10 @@ test('a sender that restarts is no outage, even if its first heartbeats are lost
   const { imported } = await importTable('seq,time_ms', (i) => `${i < 80 ? i : i - 77},${1000 * i}`);
   expect([imported.heard, imported.lost, imported.silences[0]!.length]).toEqual([120, 0, 1000]);
 });
+
+test.each([65_000, 130_500])('numbers of 16 bits keep an outage of %i heartbeats', async (missed) => {
+  const seqs = Array.from({ length: 2000 }, (_, i) => (i < 1000 ? i : i + missed));
+  const text = `seq,time_ms\n${seqs.map((seq) => `${seq % 65_536},${10 * seq}\n`).join('')}`;
+  const { imported } = await importLogText(text);
+  expect([imported.lost, imported.silences[0].length]).toEqual([missed, 10 * (missed + 1)]);
+});

@@ -63,10 +63,7 @@ export function findRestarts(
     const isStated = hasIncarnations || row > lastReply;
     const elapsed = time[row]! - time[newest]!;
     const due = elapsed / interval;
-    const wrappedStep = seq[row]! + wrapped + SEQ_MODULUS - seq[newest]!;
-    const mayWrap =
-      seq[newest]! - wrapped < SEQ_MODULUS && wrappedStep < SEQ_MODULUS - REORDER_WINDOW_HEARTBEATS;
-    if (mayWrap && Math.abs(wrappedStep - due) <= MAX_OVERTAKING + due / 10) wrapped += SEQ_MODULUS;
+    wrapped += SEQ_MODULUS * countWraps(seq[newest]! - wrapped, seq[row]!, due);
     const back = seq[newest]! - wrapped - seq[row]!;
     const isNew = isStated
       ? latency[row] === LOST && back >= 0 && elapsed > 0
@@ -89,6 +86,18 @@ export function findRestarts(
     throw repeatedNumbersError(job);
   if (!(longestDowntime > 2 * interval)) return undefined;
   return `the sequence numbers show that a sender restarted, so its downtime of ${formatDuration(longestDowntime / 1000)} counts as a crash, and not as a gap`;
+}
+
+/**
+ * Returns how often numbers of 16 bits wrapped around, if that explains why a number fell.
+ * @param due how many heartbeats were due since the highest number
+ */
+function countWraps(highest: number, number: number, due: number): number {
+  const wraps = Math.max(1, Math.round((highest + due - number) / SEQ_MODULUS));
+  const step = number + wraps * SEQ_MODULUS - highest;
+  const mayWrap = number < highest && highest < SEQ_MODULUS;
+  const startsOver = number <= 1 && step > SEQ_MODULUS - REORDER_WINDOW_HEARTBEATS;
+  return mayWrap && !startsOver && Math.abs(step - due) <= MAX_OVERTAKING + due / 10 ? wraps : 0;
 }
 
 /** A row without a number follows the row before it. At the start, it precedes the first number. */
