@@ -61,3 +61,6 @@ export function crc32(bytes: Uint8Array, before = 0): number {
   for (const byte of bytes) rest = CRC_TABLE[(rest ^ byte) & 255]! ^ (rest >>> 8);
   return ~rest >>> 0;
 }
+
+/** Not every browser has `Temporal`, whose clock the contract check replaces. The site build injects this by name. */
+export const pageTemporal: object = Reflect.get(globalThis, 'Temporal') ?? { Now: {} };

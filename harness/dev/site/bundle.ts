@@ -136,7 +136,7 @@ async function buildChunks(
     treeshake: { moduleSideEffects: false },
     plugins: [withoutNode],
     transform: {
-      inject: { Buffer: [PAGE_NODE, 'PageBuffer'], ...inject },
+      inject: { Buffer: [PAGE_NODE, 'PageBuffer'], Temporal: [PAGE_NODE, 'pageTemporal'], ...inject },
       define: {
         // Only the code that locates an error in a source file reads this URL, so a placeholder is enough.
         'import.meta.url': '"file:///"',

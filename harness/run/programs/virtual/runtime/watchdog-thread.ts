@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../../../base/model/cluster.ts';
 import { addContextSwitch } from './current.ts';
-import { requireInternal } from './internals.ts';
+import { requireInternal, setFlagsFromString } from './internals.ts';
 
 /** A loop can allocate about 20 MB in this time. */
 const POLL_PERIOD_MS: Ms = 20;
@@ -52,6 +52,8 @@ export function disarmWatchdog(): void {
 
 function startThread(): void {
   hasThread = true;
+  // With this optimisation, V8 never interrupts `for (;;) list.push(new Array(1000).fill(0))`.
+  setFlagsFromString('--no-turboshaft-loop-unrolling');
   const countSwitch = (): void => {
     shared[SLOTS.turn]!++;
   };
