@@ -29,7 +29,7 @@ test('exits with 69 without any Toxiproxy, listing every way to get it and why e
   expect(exitCode).toBe(69);
   expect(downloads).toEqual(['github.com:443']);
   expect(stderr).toMatch(/\/download\/v2\.12\.0\/toxiproxy-server-\w+-\w+: /);
-  expect(stderr).toMatch(/PATH: .*cache: .*download: https:\S+: .*HTTP\/1\.1\s+503.*go install: /s);
+  expect(stderr).toMatch(/PATH: .*cache: .*download: https:\S+: .*Proxy response \(503\).*go install: /s);
   expect(stderr).toMatch(/TOXIPROXY_URL=[\s\S]*TOXIPROXY_BIN=[\s\S]*brew[\s\S]*github\.com[\s\S]*install Go/);
   expect(stdout).toMatch(/✗ network +Toxiproxy 2\.12\.0 not found/);
   expect(stdout).toMatch(/✗ sandbox .*real systems.*\n.*/);

@@ -1,29 +1,26 @@
+import { setGlobalProxyFromEnv } from 'node:http';
+import { createSecretRedactor } from '../secrets/hide.ts';
 import { getErrorMessage } from '../util/errors.ts';
-import { describeProxyUse, findProxy } from './proxy.ts';
-import { type HttpResponse, sendHttpRequest } from './request.ts';
+import { describeProxyUse, findProxy, toAgentEnvironment } from './proxy.ts';
 
-/** The limit of the Fetch standard. */
-const MAX_REDIRECTS = 20;
-
-/**
- * Requests a file through the proxy of the environment, follows redirects, and returns the file's stream.
- * Rejects with the cause if the request fails, or if the status is not 2xx.
- */
-export async function openDownload(address: string, signal: AbortSignal): Promise<HttpResponse['body']> {
-  let url = new URL(address);
-  for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-    const proxy = findProxy(url);
-    const failure = (reason: string): Error =>
-      new Error(`${address}: ${reason}${proxy ? ` (${describeProxyUse(proxy)})` : ''}`);
-    const { status, location, body } = await sendHttpRequest(url, { signal, proxy }).catch(
-      (error: unknown) => {
-        throw failure(getErrorMessage(error));
-      },
-    );
-    if (status < 300) return body;
-    body.destroy();
-    if (!location) throw failure(`HTTP ${status}`);
-    url = location;
+/** Requests a file through the proxy of the environment. Rejects with the cause, also if the status is not 2xx. */
+export async function openDownload(address: string, signal: AbortSignal): Promise<Response> {
+  const proxy = findProxy(new URL(address));
+  const restoreProxy = setGlobalProxyFromEnv(proxy ? toAgentEnvironment(proxy) : {});
+  try {
+    const response = await fetch(address, { signal });
+    if (response.ok) return response;
+    await response.body?.cancel();
+    throw new Error(`HTTP ${response.status}`);
+  } catch (error) {
+    const reason = createSecretRedactor(proxy ? [proxy.address] : [])(getErrorMessage(findRootCause(error)));
+    throw new Error(`${address}: ${reason}${proxy ? ` (${describeProxyUse(proxy)})` : ''}`);
+  } finally {
+    restoreProxy();
   }
-  throw new Error(`${address}: more than ${MAX_REDIRECTS} redirects`);
+}
+
+/** `fetch` reports every network error as "fetch failed". */
+function findRootCause(error: unknown): unknown {
+  return error instanceof Error && error.cause ? findRootCause(error.cause) : error;
 }

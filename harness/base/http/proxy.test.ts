@@ -46,13 +46,13 @@ test('a download follows redirects through the proxy', async () => {
     if (url === 'http://releases.test/a') response.writeHead(302, { location: 'http://files.test/b' });
     response.end('content');
   });
-  expect(await text(await openDownload('http://releases.test/a', never))).toBe('content');
+  expect(await (await openDownload('http://releases.test/a', never)).text()).toBe('content');
   expect(requested).toEqual(['http://releases.test/a', 'http://files.test/b']);
 });
 
 test('a download gives up on a redirect loop', async () => {
   const { port } = await startHttpServer((_, response) => response.writeHead(302, { location: '/' }).end());
-  await expect(openDownload(`http://127.0.0.1:${port}`, never)).rejects.toThrow('more than 20 redirects');
+  await expect(openDownload(`http://127.0.0.1:${port}`, never)).rejects.toThrow('redirect count exceeded');
 });
 
 test('a refused tunnel names the status and the variable, but not the password', async () => {
@@ -60,7 +60,7 @@ test('a refused tunnel names the status and the variable, but not the password',
   server.on('connect', (_, socket) => socket.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n'));
   vi.stubEnv('HTTPS_PROXY', `http://me:hunter2@127.0.0.1:${port}`);
   const message = await openDownload('https://releases.test/a', never).catch(String);
-  expect(message).toMatch(/407 Proxy Authentication Required.*HTTPS_PROXY is set/s);
+  expect(message).toMatch(/Proxy response \(407\).*HTTPS_PROXY is set/s);
   expect(message).not.toContain('hunter2');
 });
 

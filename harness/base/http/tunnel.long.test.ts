@@ -5,7 +5,6 @@ import { createServer } from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { createCertificate, hasOpenssl } from '../../dev/testing/certificates.ts';
@@ -52,7 +51,7 @@ describe.skipIf(!(await hasOpenssl()))('a download through a tunnel', () => {
   test('follows a redirect to another host', async () => {
     const { certificate, tunnels } = await startServerBehindProxy();
     trustUntilTestEnds(certificate);
-    expect(await text(await openDownload('https://releases.test/a', never))).toBe('content');
+    expect(await (await openDownload('https://releases.test/a', never)).text()).toBe('content');
     expect(tunnels).toEqual(['releases.test:443', 'files.test:443']);
   });
 

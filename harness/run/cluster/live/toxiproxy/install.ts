@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto';
 import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { openDownload } from '../../../../base/http/download.ts';
 import type { Ms } from '../../../../base/model/cluster.ts';
@@ -259,8 +258,8 @@ export async function downloadToxiproxyRelease(
     );
     const limits = [noResponse.signal, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)];
     const signal = AbortSignal.any(stop ? [stop, ...limits] : limits);
-    const body = await openDownload(url, signal).finally(() => clearTimeout(timer));
-    const bytes = await buffer(body).catch((error: unknown) => {
+    const response = await openDownload(url, signal).finally(() => clearTimeout(timer));
+    const bytes = await response.bytes().catch((error: unknown) => {
       throw new Error(`${url}: the download broke off: ${getErrorMessage(signal.reason ?? error)}`);
     });
     if (computeSha256(bytes) !== asset.sha256)
@@ -312,6 +311,6 @@ export function toxiproxyCacheFolder(): string {
   return userCacheFolder(`toxiproxy-${TOXIPROXY_VERSION}`);
 }
 
-function computeSha256(bytes: Buffer): string {
+function computeSha256(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex');
 }
