@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { pretendOperatingSystem } from '../../dev/testing/operating-system.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { fillDisk, makeDiskReadOnly, mountSmallDisk } from '../../dev/testing/small-disk.ts';
-import { checkLiveness, describeOwnProcess } from './liveness.ts';
+import { checkLiveness } from './liveness.ts';
 import { acquireProcessLock, releaseProcessLock } from './process-lock.ts';
 
 const UNUSED_PID = 2 ** 30;
@@ -64,14 +64,13 @@ test('a free lock of another machine proves nothing, and neither does a damaged 
 test.each([
   [{ pid: 1 }, 'unknown'],
   [{ pid: UNUSED_PID }, 'dead'],
-  [{ pid: UNUSED_PID, host: 'elsewhere' }, 'unknown'],
 ])('with the empty marker of a released version, %j is %s', (owner, liveness) => {
   const marker = join(createTestFolder(), 'running');
   writeFileSync(marker, '');
   expect(checkLiveness(marker, owner)).toBe(liveness);
 });
 
-test('an owner on a full disk is alive without a lock, and a read-only disk shows a dead one', async ({
+test('an owner on a full disk is unknown without a lock, and a read-only disk shows a dead one', async ({
   skip,
 }) => {
   const disk = join(createTestFolder(), 'disk');
@@ -81,6 +80,6 @@ test('an owner on a full disk is alive without a lock, and a read-only disk show
   fillDisk(disk);
   expect(acquireProcessLock(join(disk, 'second'))).toBe('unavailable');
   await makeDiskReadOnly(disk);
-  expect(checkLiveness(join(disk, 'first'), describeOwnProcess())).toBe('dead');
-  expect(checkLiveness(join(disk, 'second'), describeOwnProcess())).toBe('alive');
+  expect(checkLiveness(join(disk, 'first'), { pid: process.pid })).toBe('dead');
+  expect(checkLiveness(join(disk, 'second'), { pid: process.pid })).toBe('unknown');
 });

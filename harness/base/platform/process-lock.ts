@@ -29,7 +29,7 @@ const MAX_WAIT_MS = 500;
 const heldLocks = new Map<string, DatabaseSync>();
 let sqlite: typeof import('node:sqlite') | undefined;
 
-/** Creates the file if needed, and locks it. `unavailable` means that the caller must do without a lock. */
+/** Creates the file if needed, and locks it. */
 export function acquireProcessLock(path: string): 'acquired' | 'busy' | 'unavailable' {
   let database: DatabaseSync | undefined;
   try {
