@@ -84,8 +84,7 @@ export class TrialArrivalChecks {
   }
 
   #getBounds(link: string): EarliestArrivals {
-    const bounds = this.#boundsByLink.get(link) ?? new EarliestArrivals(this.#traffic);
-    this.#boundsByLink.set(link, bounds);
+    const bounds = this.#boundsByLink.getOrInsertComputed(link, () => new EarliestArrivals(this.#traffic));
     return bounds;
   }
 }

@@ -297,8 +297,10 @@ export class SystemJournals {
 
   #applyOpinions(observer: number, changes: readonly LoggedOpinionChange[]): void {
     for (const { about, state } of changes) {
-      const distrusted = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
-      this.#distrusted.set(observer, distrusted);
+      const distrusted = this.#distrusted.getOrInsertComputed(
+        observer,
+        () => new Map<number, OpinionState>(),
+      );
       const kind = state === 'trust' ? 'trusts' : 'suspects';
       this.#onEvent?.({ kind, node: this.#getName(observer), peer: this.#getName(about) });
       if (state === 'trust') distrusted.delete(about);

@@ -25,8 +25,7 @@ export function inlineTraceDelayDistributions(
   const cache = new Map<string, string>();
   const loadDistribution = (file: string): string => {
     const path = resolve(folder, file);
-    const distribution = cache.get(path) ?? measureDelays(path);
-    cache.set(path, distribution);
+    const distribution = cache.getOrInsertComputed(path, () => measureDelays(path));
     return distribution;
   };
   const replace = (value: unknown, path: (string | number)[]): unknown => {
@@ -88,8 +87,7 @@ function firstArrivalDelays({ heard: { at, seq, sentAt, incarnation } }: Observa
   const delays: Ms[] = [];
   for (let i = 0; i < at.length; i++) {
     const life = incarnation?.[i] ?? 0;
-    const slots = seen.get(life) ?? new SequenceNumberSet();
-    seen.set(life, slots);
+    const slots = seen.getOrInsertComputed(life, () => new SequenceNumberSet());
     if (slots.add(seq[i]!)) delays.push(at[i]! - sentAt[i]!);
   }
   return delays;

@@ -29,10 +29,8 @@ export function detectClientLibrary(
 export function applyLibraryNamesAndUnits(system: System, text: string): System {
   const library = detectClientLibrary(system, text);
   if (!library) return system;
-  const byLibrary = adaptedSystems.get(system) ?? new Map<SystemClientLibrary, System>();
-  adaptedSystems.set(system, byLibrary);
-  const adapted = byLibrary.get(library) ?? withNames(system, library);
-  byLibrary.set(library, adapted);
+  const byLibrary = adaptedSystems.getOrInsertComputed(system, () => new Map<SystemClientLibrary, System>());
+  const adapted = byLibrary.getOrInsertComputed(library, () => withNames(system, library));
   return adapted;
 }
 

@@ -245,9 +245,10 @@ class Program {
 
   /** Counts the uses of a variable, excluding its assignment and a key with the same name. */
   #countUses(name: string, key: TextRange): number {
-    const count =
-      this.#occurrences.get(name) ?? Array.from(this.#code.matchAll(buildVariableRegex(name))).length;
-    this.#occurrences.set(name, count);
+    const count = this.#occurrences.getOrInsertComputed(
+      name,
+      () => Array.from(this.#code.matchAll(buildVariableRegex(name))).length,
+    );
     const isAlsoKey = this.#code.slice(key.from, key.to) === name && this.#code[key.from - 1] !== '.';
     return count - 1 - Number(isAlsoKey && !isShorthand(this.#code, key));
   }

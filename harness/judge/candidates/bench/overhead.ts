@@ -126,8 +126,10 @@ export class DetectorMeter {
     const timeout = AbortSignal.timeout(this.#limits.timeout);
     try {
       const definition = await loadDetector(candidate);
-      const costs = knownCosts.get(definition) ?? new Map<string, DetectorCpuAndMemoryCost>();
-      knownCosts.set(definition, costs);
+      const costs = knownCosts.getOrInsertComputed(
+        definition,
+        () => new Map<string, DetectorCpuAndMemoryCost>(),
+      );
       const key = buildOverheadCacheKey(definition, candidate);
       const cached = costs.get(key) ?? (isBuiltIn ? readSavedCost(key) : undefined);
       if (cached) return cached;

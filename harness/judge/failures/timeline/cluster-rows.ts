@@ -51,8 +51,7 @@ export class ClusterRows {
       if ('fault' in event) firstPeriods.clear();
       if (event.kind !== 'sending') continue;
       const key = `${event.node} ${event.peer}`;
-      const first = firstPeriods.get(key) ?? event;
-      firstPeriods.set(key, first);
+      const first = firstPeriods.getOrInsert(key, event);
       const messages = (this.#stretches.get(first)?.messages ?? 0) + event.messages;
       this.#stretches.set(first, { ...event, at: first.at, messages });
     }

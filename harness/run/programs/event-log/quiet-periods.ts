@@ -18,8 +18,7 @@ export class QuietPeriodFinder {
   }
 
   addArrival(node: NodeId, peer: NodeId, time: Ms): void {
-    const byPeer = this.#latest.get(node) ?? new Map<NodeId, Ms>();
-    this.#latest.set(node, byPeer);
+    const byPeer = this.#latest.getOrInsertComputed(node, () => new Map<NodeId, Ms>());
     const at = byPeer.get(peer) ?? time;
     byPeer.set(peer, Math.max(at, time));
     if (time - at >= this.#minLength && this.#ended.length < MAX_PERIODS)

@@ -96,11 +96,10 @@ export class PacketRelay {
    * @param route The source and destination addresses, as `formatSourceAndDestination` formats them.
    */
   set(route: string, impairment: CombinedImpairment): void {
-    let link = this.#links.get(route);
-    if (!link) {
-      link = new ImpairedLink(this.#clock, this.#random.fork(route), (packet) => this.#leave(route, packet));
-      this.#links.set(route, link);
-    }
+    const link = this.#links.getOrInsertComputed(
+      route,
+      () => new ImpairedLink(this.#clock, this.#random.fork(route), (packet) => this.#leave(route, packet)),
+    );
     link.set(impairment);
   }
 

@@ -63,8 +63,7 @@ export class PendingByLine {
   }
 
   #getIndex(group: string): number {
-    const index = this.#indexByGroup.get(group) ?? this.#indexByGroup.size;
-    this.#indexByGroup.set(group, index);
+    const index = this.#indexByGroup.getOrInsert(group, this.#indexByGroup.size);
     return index;
   }
 

@@ -64,8 +64,7 @@ export class RunawayGuard {
     const node = machine.host.name;
     const simulation = this.#simulation;
     if (this.#hasTraffic || !simulation.hasBegun) return;
-    const attempts = this.#attempts.get(node) ?? [];
-    this.#attempts.set(node, attempts);
+    const attempts = this.#attempts.getOrInsert(node, []);
     attempts.push(simulation.now());
     while (attempts[0]! < simulation.now() - MAX_STORM_WINDOWS * STORM_WINDOW_MS) attempts.shift();
     const sockets = simulation.observer.countOutgoingSockets(node);
@@ -87,8 +86,7 @@ export class RunawayGuard {
 
   #checkLeakedTimers(machine: VirtualMachine, sockets: number): void {
     const node = machine.host.name;
-    const watch = this.#leakWatches.get(node) ?? new AttemptLeakWatch();
-    this.#leakWatches.set(node, watch);
+    const watch = this.#leakWatches.getOrInsertComputed(node, () => new AttemptLeakWatch());
     const counts = machine.countPendingTimers();
     const attempts = watch.record({ at: this.#simulation.now(), sockets, counts });
     if (attempts !== undefined)

@@ -141,8 +141,7 @@ export class LogOpinionTracker {
       this.#newestNamed.set(key, incarnation);
     }
     if (state === 'trust' && !this.#suspected.has(key)) this.#greeted.add(key);
-    const suspected = this.#suspected.get(key) ?? new Set();
-    this.#suspected.set(key, suspected);
+    const suspected = this.#suspected.getOrInsertComputed(key, () => new Set());
     const wasSuspected = suspected.size > 0;
     if (state === 'suspect') suspected.add(peer);
     // A peer that is unnamed, or named by its node id, stands for the whole node, so all of its processes are

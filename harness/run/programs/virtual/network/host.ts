@@ -161,11 +161,7 @@ export class VirtualHost implements LinkEnd, TcpHost {
   }
 
   getLinkTo(peer: LinkEnd): VirtualLink {
-    let link = this.#links.get(peer);
-    if (!link) {
-      link = this.network.createLink(this, peer);
-      this.#links.set(peer, link);
-    }
+    const link = this.#links.getOrInsertComputed(peer, () => this.network.createLink(this, peer));
     return link;
   }
 

@@ -67,8 +67,7 @@ export class RemoteExecutor implements TrialExecutor {
 
   #getRunner(job: ProgramJob): Promise<ProgramJobRunner> {
     const file = job.plan.pattern?.file;
-    const runner = this.#runners.get(file) ?? this.#begin(job);
-    this.#runners.set(file, runner);
+    const runner = this.#runners.getOrInsertComputed(file, () => this.#begin(job));
     return runner;
   }
 

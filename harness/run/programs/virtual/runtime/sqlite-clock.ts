@@ -37,8 +37,7 @@ export function installSqliteClock(): void {
     const args = replaceNow(given, TIME_POSITIONS[name]!);
     const sql = `SELECT ${name}(${args.map(() => '?').join()}) AS value`;
     unchanged ??= new Database(':memory:');
-    const statement = statements.get(sql) ?? prepare.call(unchanged, sql);
-    statements.set(sql, statement);
+    const statement = statements.getOrInsertComputed(sql, () => prepare.call(unchanged, sql));
     // SQLite takes any other number of JavaScript for a REAL.
     statement.setReadBigInts(true);
     return statement.get(...args)!['value']!;
