@@ -6,7 +6,7 @@ const ENTRY_BYTES = 12;
 const COUNTS_PER_INCARNATION = 2 ** 24;
 
 /** A message with the heartbeat counters of consecutive nodes, starting at node `first`. */
-export interface CountersMessage {
+export interface HeartbeatCounterUpdate {
   readonly first: NodeNumber;
   readonly counters: Uint32Array;
 }
@@ -39,7 +39,7 @@ export class HeartbeatCounters {
     this.#node.send(
       to,
       'counters',
-      { first, counters } satisfies CountersMessage,
+      { first, counters } satisfies HeartbeatCounterUpdate,
       ENTRY_BYTES * counters.length,
     );
   }
@@ -47,7 +47,7 @@ export class HeartbeatCounters {
   /**
    * Merges the counters of a received message, and reports a heartbeat for each node whose counter has grown.
    */
-  learn({ first, counters }: CountersMessage): void {
+  learn({ first, counters }: HeartbeatCounterUpdate): void {
     counters.forEach((counter, i) => {
       const peer = first + i;
       if (counter <= this.#counters[peer]!) return;

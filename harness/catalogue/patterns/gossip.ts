@@ -1,5 +1,5 @@
 import { defineIntegerParam } from '../../base/util/params.ts';
-import { type CountersMessage, HeartbeatCounters } from './counters.ts';
+import { HeartbeatCounters, type HeartbeatCounterUpdate } from './counters.ts';
 import { defaultAllowance, definePattern } from './define.ts';
 
 export default definePattern({
@@ -20,6 +20,6 @@ export default definePattern({
       for (let i = 0; i < fanout; i++)
         counters.send((self + 1 + Math.floor(node.random() * (size - 1))) % size, 0, size);
     });
-    return { counters: (_, news: CountersMessage) => counters.learn(news) };
+    return { counters: (_, news: HeartbeatCounterUpdate) => counters.learn(news) };
   },
 });

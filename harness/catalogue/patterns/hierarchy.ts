@@ -1,5 +1,5 @@
 import { defineIntegerParam, definePositiveParam } from '../../base/util/params.ts';
-import { type CountersMessage, HeartbeatCounters } from './counters.ts';
+import { HeartbeatCounters, type HeartbeatCounterUpdate } from './counters.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 
 export default definePattern({
@@ -46,6 +46,6 @@ export default definePattern({
         for (const peer of representatives(otherStart)) counters.send(peer, zoneStart, zoneStart + zoneSize);
       }
     });
-    return { counters: (_, news: CountersMessage) => counters.learn(news) };
+    return { counters: (_, news: HeartbeatCounterUpdate) => counters.learn(news) };
   },
 });

@@ -14,7 +14,10 @@ export const MIN_TRIALS_FOR_PER_TRIAL_TEST = 20;
 /** The outcome of one crash at each observer, for one candidate. */
 export interface ObservedCrash {
   readonly trial: number;
-  /** Crashes with the same value are one sample of the network. */
+  /**
+   * Groups the crashes that a paired test counts as one sample. Crashes at the same moment meet the same state of
+   * the network, so they are not independent.
+   */
   readonly sample: string;
   readonly views: PerObserver<ObserverOutcome>;
 }

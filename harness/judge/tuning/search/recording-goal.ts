@@ -130,7 +130,7 @@ export function proposeMargin(
     isTooFast: (measurement) =>
       ofFit.isTooFast(measurement) ||
       (isProvable
-        ? failsInAHalf(measurement, budget, recording, needsSecondHalf)
+        ? isOverBudgetInEitherHalf(measurement, budget, recording, needsSecondHalf)
         : countIfLonger(measurement) > 0),
   };
   const screening = withScreening(space, budget);
@@ -143,7 +143,7 @@ export function proposeMargin(
 }
 
 /** Whether a half is over the budget with longer gaps, or the second does not prove it although it must. */
-function failsInAHalf(
+function isOverBudgetInEitherHalf(
   measurement: SettingMeasurement,
   { perHour }: BudgetGoal,
   { scenarios }: TuningRecording,
