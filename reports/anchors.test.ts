@@ -3,7 +3,7 @@ import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { AWKWARD_TEST_NAMES } from '../harness/dev/testing/names.ts';
 import { renderReportFiles } from '../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS, SAMPLE_RUN_RESULT } from '../harness/dev/testing/results.ts';
-import { deriveFindings } from '../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../harness/judge/scoring/conclusions/findings.ts';
 import { getAnchorLookup } from './anchors.ts';
 import { buildRunReport } from './sections/run.ts';
 

@@ -9,7 +9,7 @@ import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';
 import { findCostliestFitConstraint } from '../harness/judge/scoring/curves/constraints.ts';
 import { listCurvesAtBudget } from '../harness/judge/scoring/curves/pool.ts';
-import type { ScenarioGroup } from '../harness/judge/scoring/summary.ts';
+import type { ScenarioGroup } from '../harness/judge/scoring/totals/summary.ts';
 
 /** A setting counts as clearly faster if it saves more than this fraction of the mean detection time. */
 export const MIN_CLEAR_TIME_SAVING_SHARE = 0.1;

@@ -1,7 +1,7 @@
 import type { Failure } from '../harness/base/result/failure.ts';
 import { decideCheckOutcome, listInvalidReasons } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
-import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
+import { isOptionalLiveRepeat } from '../harness/judge/scoring/totals/summary.ts';
 import { isBuiltInScenarioFile } from '../harness/run/scenario/find.ts';
 import {
   formatCheckDetails,

@@ -9,14 +9,14 @@ import type { ScenarioResult } from '../harness/base/result.ts';
 import { unique } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';
-import { formatSenderSample } from '../harness/judge/scoring/prose.ts';
+import { formatSenderSample } from '../harness/judge/scoring/totals/prose.ts';
 import {
   getRowExchange,
   getRowHeartbeatInterval,
   getRowPatternName,
   listExchanges,
-} from '../harness/judge/scoring/row-pattern.ts';
-import type { RowInScenario } from '../harness/judge/scoring/summary.ts';
+} from '../harness/judge/scoring/totals/row-pattern.ts';
+import type { RowInScenario } from '../harness/judge/scoring/totals/summary.ts';
 import { formatAbbreviatedList } from './text.ts';
 
 /** The results to describe: the rows of one configuration, or a group of scenarios. */

@@ -7,12 +7,12 @@ import type { DetectorOverhead, MeasuredOverhead } from '../harness/base/measure
 import { getReportedOrigin } from '../harness/base/model/scenario-identity.ts';
 import type { Traffic } from '../harness/base/result/row.ts';
 import type { Result } from '../harness/base/result.ts';
-import { poolTraffic } from '../harness/judge/scoring/figures.ts';
 import {
   EXTRAPOLATED_CLUSTER_SIZE,
   extrapolateClusterTraffic,
 } from '../harness/judge/scoring/overhead/cluster-traffic.ts';
-import { getRowExchange } from '../harness/judge/scoring/row-pattern.ts';
+import { poolTraffic } from '../harness/judge/scoring/totals/figures.ts';
+import { getRowExchange } from '../harness/judge/scoring/totals/row-pattern.ts';
 
 type Cells = Readonly<Record<string, string | number | null>>;
 

@@ -4,7 +4,7 @@ import type { Finding, LiveAgreement, LiveRepeatFigures } from '../harness/base/
 import { findMax, sumBy } from '../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
-import { LATE_TIMERS_CAUSE } from '../harness/judge/scoring/validity.ts';
+import { LATE_TIMERS_CAUSE } from '../harness/judge/scoring/trial/validity.ts';
 import { extractInvalidCause } from './findings/invalid.ts';
 import type { FindingStatement } from './findings/statement.ts';
 import type { ReportLength } from './model.ts';

@@ -3,14 +3,14 @@ import type { Transport } from '../harness/base/model/cluster.ts';
 import type { Traffic } from '../harness/base/result/row.ts';
 import type { Result } from '../harness/base/result.ts';
 import { buildTimeoutRun } from '../harness/dev/testing/timeout-run.ts';
-import { deriveFindings } from '../harness/judge/scoring/findings.ts';
-import { findIntervalSweeps } from '../harness/judge/scoring/frontier.ts';
+import { deriveFindings } from '../harness/judge/scoring/conclusions/findings.ts';
+import { findIntervalSweeps } from '../harness/judge/scoring/conclusions/frontier.ts';
 import {
   computeWireByteRate,
   priceConfiguration,
   priceMessages,
 } from '../harness/judge/scoring/overhead/price.ts';
-import { groupScenarios } from '../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../harness/judge/scoring/totals/summary.ts';
 import { buildHeartbeatIntervalPoints, describeSweepTrafficAxis } from './charts/tradeoff/data.ts';
 import { describeFindings } from './findings.ts';
 import { buildOverheadLine, buildTrafficFacts } from './sections/overhead.ts';

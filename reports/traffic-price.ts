@@ -6,7 +6,7 @@ import {
   priceConfiguration,
   type TrafficPrice,
 } from '../harness/judge/scoring/overhead/price.ts';
-import type { ConfigurationSummary } from '../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary } from '../harness/judge/scoring/totals/summary.ts';
 import { formatByteRate } from './quantities.ts';
 
 const BASIS_NAMES: Readonly<Record<PriceBasis, string>> = {

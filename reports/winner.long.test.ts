@@ -4,7 +4,7 @@ import { pick } from '../harness/dev/laws/questions.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../harness/dev/testing/results.ts';
 import { expectSameWinnersEverywhere } from '../harness/dev/testing/same-winners.ts';
 import { buildTimeoutRun } from '../harness/dev/testing/timeout-run.ts';
-import { deriveFindings } from '../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../harness/judge/scoring/conclusions/findings.ts';
 
 const [CHECK] = SAMPLE_RESULT_WITH_CHECKS.scenarios[0].checks;
 const OUTCOMES = [

@@ -3,7 +3,7 @@
 import { decideCheckOutcome, listInvalidReasons } from '../base/result/outcome.ts';
 import type { Result } from '../base/result.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../base/util/errors.ts';
-import { isOptionalLiveRepeat } from '../judge/scoring/summary.ts';
+import { isOptionalLiveRepeat } from '../judge/scoring/totals/summary.ts';
 import { createAllSkippedError } from './scenario/inapplicable.ts';
 
 /**

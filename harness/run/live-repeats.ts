@@ -6,7 +6,7 @@
 import type { Ms } from '../base/model/cluster.ts';
 import { silentProgress } from '../base/progress.ts';
 import { asFlatlineError } from '../base/util/errors.ts';
-import { deriveFindings } from '../judge/scoring/findings.ts';
+import { deriveFindings } from '../judge/scoring/conclusions/findings.ts';
 import { scoreRun } from '../judge/scoring/score.ts';
 import { acceptNoCause, concludeRun } from './conclude.ts';
 import { prepareToxiproxy } from './prepare.ts';

@@ -4,7 +4,7 @@ import type { MeasuredOverhead } from '../base/measured.ts';
 import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import type { Result } from '../base/result.ts';
 import { measureDetectorOverhead, RUN_INTERRUPTED_REASON } from '../judge/candidates/bench/overhead.ts';
-import { findIntervalSweeps } from '../judge/scoring/frontier.ts';
+import { findIntervalSweeps } from '../judge/scoring/conclusions/frontier.ts';
 
 /**
  * Measures the CPU time and memory of each configuration in a result.

@@ -15,7 +15,7 @@ import {
   buildTestTrace,
   writeTestTrace,
 } from '../dev/testing/traces.ts';
-import { groupScenarios } from '../judge/scoring/summary.ts';
+import { groupScenarios } from '../judge/scoring/totals/summary.ts';
 import { parseTargets } from '../judge/tuning/targets.ts';
 import { resolveCurrentConfigurations } from '../operations/tune/judge/in-use.ts';
 import { parseDetectorArguments } from '../operations/tune/judge/named-detectors.ts';

@@ -5,7 +5,7 @@ import type { ScenarioResult } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
-import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/row-pattern.ts';
+import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
 import { describePriceBases } from '../traffic-price.ts';
 import { createShortNameLookup } from './names.ts';

@@ -1,5 +1,5 @@
 import type { ScenarioResult } from '../../harness/base/result.ts';
-import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/summary.ts';
+import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 
 /**
  * Returns the configurations of a scenario with their short names, the Pareto-optimal ones first. Works for

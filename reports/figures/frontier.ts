@@ -1,7 +1,7 @@
 /** The figure of detection time against traffic. */
 import type { ScenarioResult } from '../../harness/base/result.ts';
-import { findIntervalSweeps } from '../../harness/judge/scoring/frontier.ts';
-import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
+import { findIntervalSweeps } from '../../harness/judge/scoring/conclusions/frontier.ts';
+import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import {
   buildHeartbeatIntervalPoints,
   buildTradeoffData,

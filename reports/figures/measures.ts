@@ -9,8 +9,8 @@ import { countUntimedCrashes } from '../../harness/base/result/row.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
-import type { PerCandidateMetric } from '../../harness/judge/scoring/metric.ts';
-import { perCandidateMetrics } from '../../harness/judge/scoring/metrics.ts';
+import type { PerCandidateMetric } from '../../harness/judge/scoring/totals/metric.ts';
+import { perCandidateMetrics } from '../../harness/judge/scoring/totals/metrics.ts';
 import { capitalizeFirstLetter } from '../text.ts';
 
 export interface FigureMetric {

@@ -7,13 +7,20 @@ import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatRateUnitName } from '../../harness/base/util/rate.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
-import { isFalsePositiveCheck, resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { withBudgetDecidingRate } from '../../harness/judge/scoring/calculation/verdicts.ts';
-import { hasHigherRate, mayBeWithinBudget, TIE_RATIO } from '../../harness/judge/scoring/choice.ts';
-import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
+import {
+  hasHigherRate,
+  mayBeWithinBudget,
+  TIE_RATIO,
+} from '../../harness/judge/scoring/conclusions/choice.ts';
 import { priceConfiguration } from '../../harness/judge/scoring/overhead/price.ts';
-import type { ConfigurationSummary } from '../../harness/judge/scoring/summary.ts';
-import { getRowChecks, type RowInScenario } from '../../harness/judge/scoring/summary.ts';
+import {
+  isFalsePositiveCheck,
+  resolveFalsePositiveBudget,
+} from '../../harness/judge/scoring/totals/budget.ts';
+import { chooseDetectionStatistic } from '../../harness/judge/scoring/totals/detection-statistic.ts';
+import type { ConfigurationSummary } from '../../harness/judge/scoring/totals/summary.ts';
+import { getRowChecks, type RowInScenario } from '../../harness/judge/scoring/totals/summary.ts';
 import { formatCalculatedFalsePositives } from '../calculation.ts';
 import type { ReportLength } from '../model.ts';
 import { formatFalsePositiveRate, formatRoundedNumber } from '../quantities.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Result } from '../../harness/base/result.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
-import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../harness/judge/scoring/conclusions/findings.ts';
 import { describeFindings } from '../findings.ts';
 
 /** A simulation of two links, in which only the faster of two timeouts has false positives. */

@@ -5,12 +5,12 @@ import type { ScenarioResult } from '../../harness/base/result.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { formatRateUnitName } from '../../harness/base/util/rate.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
-import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { RECORDING_REPEATED_WARNING } from '../../harness/judge/scoring/checks/recording-coverage.ts';
 import {
   type LongerSimulation,
   planLongerSimulation,
 } from '../../harness/judge/scoring/length/longer-simulation.ts';
+import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/totals/budget.ts';
 import { findUnprovenOutcome } from '../fit-notes.ts';
 import { buildLongerRunCommand } from '../next-run.ts';
 import { formatRateWithConfidenceInterval } from '../quantities.ts';

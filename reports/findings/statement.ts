@@ -2,7 +2,7 @@
 
 import type { Finding } from '../../harness/base/result/findings.ts';
 import type { Result } from '../../harness/base/result.ts';
-import { formatGroupTitle, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import { formatGroupTitle, type ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
 import type { FailedCheck } from '../failed-check.ts';
 import { formatHeartbeatInterval } from '../quantities.ts';
 

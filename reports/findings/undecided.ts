@@ -3,14 +3,14 @@
 import type { Finding } from '../../harness/base/result/findings.ts';
 import { formatDuration, formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
-import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
-import { meetsBudget } from '../../harness/judge/scoring/choice.ts';
+import { meetsBudget } from '../../harness/judge/scoring/conclusions/choice.ts';
 import { MAX_SUGGESTED_RUN_MS } from '../../harness/judge/scoring/length/scored.ts';
+import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/totals/budget.ts';
 import {
   type ConfigurationSummary,
   groupScenarios,
   type ScenarioGroup,
-} from '../../harness/judge/scoring/summary.ts';
+} from '../../harness/judge/scoring/totals/summary.ts';
 import { describeUndecidedSystems } from '../programs/undecided-systems.ts';
 import { formatFalsePositiveBudget } from '../quantities.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';

@@ -13,7 +13,7 @@ import {
   summarizeFailoversByKind,
   summarizeWriteDowntimes,
 } from '../../harness/judge/scoring/programs/failovers.ts';
-import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import {
   buildTable,
   defineNumberColumn,

@@ -4,7 +4,7 @@ import type { Row } from '../../harness/base/result/row.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import type { ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
 import { buildTable, defineNumberColumn, defineTextColumn, type TableBlock } from '../model.ts';
 
 interface LeadershipSummary {

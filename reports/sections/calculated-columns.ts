@@ -6,7 +6,7 @@ import { formatCalculatedRate } from '../../harness/base/util/rate.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import { poolFalsePositiveRates } from '../../harness/judge/scoring/aggregation/pooled-rate.ts';
 import { formatMaxLoss, toCalculatedEstimate } from '../../harness/judge/scoring/calculation/verdicts.ts';
-import type { ConfigurationSummary } from '../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary } from '../../harness/judge/scoring/totals/summary.ts';
 import { findPassWithLeastReserve } from '../calculation.ts';
 import { type ColumnDefinition, defineNumberColumn, type ReportLength } from '../model.ts';
 import { formatRoundedNumber } from '../quantities.ts';

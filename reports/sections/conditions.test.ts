@@ -3,7 +3,7 @@ import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
-import { abbreviateLabels } from '../../harness/judge/scoring/short-names.ts';
+import { abbreviateLabels } from '../../harness/judge/scoring/totals/short-names.ts';
 import { describeRunConditions } from './conditions.ts';
 import { buildRunReport } from './run.ts';
 

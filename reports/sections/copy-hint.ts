@@ -3,7 +3,7 @@
 import type { FittedSetting } from '../../harness/base/fit.ts';
 import type { Finding } from '../../harness/base/result/findings.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
-import { SHORT_TRIAL_WARNING } from '../../harness/judge/scoring/short-trials.ts';
+import { SHORT_TRIAL_WARNING } from '../../harness/judge/scoring/totals/short-trials.ts';
 import { formatCopyCommand } from '../../harness/run/scenario/copy-command.ts';
 import { isBuiltInScenarioFile } from '../../harness/run/scenario/find.ts';
 import type { ReportBlock } from '../model.ts';

@@ -5,16 +5,16 @@ import type { Finding } from '../../harness/base/result/findings.ts';
 import { sum, sumBy } from '../../harness/base/stats/arrays.ts';
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { formatCalculatedRate, formatRateUnitName, getRatePeriod } from '../../harness/base/util/rate.ts';
-import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
-import { meetsBudget } from '../../harness/judge/scoring/choice.ts';
+import { meetsBudget } from '../../harness/judge/scoring/conclusions/choice.ts';
 import { getTotalScoredTime } from '../../harness/judge/scoring/length/scored.ts';
-import { formatLinkCount } from '../../harness/judge/scoring/prose.ts';
+import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/totals/budget.ts';
+import { formatLinkCount } from '../../harness/judge/scoring/totals/prose.ts';
 import type {
   ConfigurationSummary,
   RowInScenario,
   ScenarioGroup,
-} from '../../harness/judge/scoring/summary.ts';
-import { selectComparedRows } from '../../harness/judge/scoring/summary.ts';
+} from '../../harness/judge/scoring/totals/summary.ts';
+import { selectComparedRows } from '../../harness/judge/scoring/totals/summary.ts';
 import { countScenarioLinks } from '../heartbeat-setup.ts';
 import {
   type ColumnDefinition,

@@ -3,7 +3,7 @@
 import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { unique } from '../../harness/base/stats/arrays.ts';
-import { listTransports } from '../../harness/judge/scoring/row-pattern.ts';
+import { listTransports } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import { formatAbbreviatedList } from '../text.ts';
 
 export function describeLostHeartbeats(scenarios: readonly ScenarioResult[]): string[] {

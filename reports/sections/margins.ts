@@ -3,7 +3,7 @@
 import { findFittedSetting } from '../../harness/base/fit.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';
-import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
 import type { ColumnDefinition } from '../model.ts';
 import { defineNumberColumn } from '../model.ts';
 

@@ -10,8 +10,8 @@ import {
   EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { priceConfiguration, priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
-import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/row-pattern.ts';
-import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/totals/row-pattern.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
 import type { ColumnDefinition, LabelledValue, ReportBlock } from '../model.ts';
 import { createTextBlock } from '../model.ts';
 import {

@@ -4,7 +4,7 @@
 import type { Row } from '../../harness/base/result/row.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatRateUnitName } from '../../harness/base/util/rate.ts';
-import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import type { ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
 import type { ReportBlock } from '../model.ts';
 import { formatRateWithConfidenceInterval } from '../quantities.ts';
 import { selectConfigurationsForTable } from './table-selection.ts';

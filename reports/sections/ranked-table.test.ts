@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { detectors } from '../../detectors/index.ts';
 import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
-import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
-import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
+import { deriveFindings } from '../../harness/judge/scoring/conclusions/findings.ts';
+import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import { formatRunHeadline } from '../findings.ts';
 import { buildRankedTables } from './ranked-table.ts';
 

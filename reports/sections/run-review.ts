@@ -2,7 +2,7 @@
 
 import { showsOnlyLeadership } from '../../harness/base/result/subject.ts';
 import type { Result } from '../../harness/base/result.ts';
-import { lacksLivePeers } from '../../harness/judge/scoring/summary.ts';
+import { lacksLivePeers } from '../../harness/judge/scoring/totals/summary.ts';
 import { buildTradeoffChart } from '../charts/tradeoff/index.ts';
 import type { LabelledValue, ReportBlock, ReportContent, ReportEnding, ReportSection } from '../model.ts';
 import { isSingleDetectorTest, isVerdictRun } from '../run-kind.ts';

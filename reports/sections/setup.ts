@@ -6,7 +6,7 @@ import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { countTrialsPerSystem } from '../../harness/base/trial-number.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
-import { listTransports } from '../../harness/judge/scoring/row-pattern.ts';
+import { listTransports } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import { formatTopology, summarizeHeartbeatSetup } from '../heartbeat-setup.ts';
 import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
 import { describePriceBases } from '../traffic-price.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { buildTimeoutRun, type ObservedConfiguration } from '../../harness/dev/testing/timeout-run.ts';
-import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import { selectConfigurationsForTable } from './table-selection.ts';
 
 /** Returns the detection times of the configurations in the table, in ascending order. */

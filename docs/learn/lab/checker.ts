@@ -22,7 +22,7 @@ import { formatVerdictSummary, toErrorVerdict } from '../../../harness/judge/can
 import { createCandidate } from '../../../harness/judge/candidates/create.ts';
 import { loadDetector } from '../../../harness/judge/candidates/load.ts';
 import { readScenarioChecks } from '../../../harness/judge/scoring/checks/checks.ts';
-import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
 import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../../harness/run/cluster/simulated/trial.ts';
 import type { FindingStatement } from '../../../reports/findings/statement.ts';

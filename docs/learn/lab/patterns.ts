@@ -10,7 +10,7 @@ import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { patterns } from '../../../harness/catalogue/patterns/index.ts';
 import { withTrafficParams } from '../../../harness/catalogue/patterns/savings.ts';
 import { buildOpinionTimeline, createOpinionSource } from '../../../harness/judge/candidates/opinions.ts';
-import { buildObserverPeerPairs } from '../../../harness/judge/scoring/pairs.ts';
+import { buildObserverPeerPairs } from '../../../harness/judge/scoring/trial/pairs.ts';
 import { simulatePatternTrial } from '../../../harness/run/cluster/simulated/pattern-trial.ts';
 import { planTrials } from '../../../harness/run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../../../harness/run/scenario/schema.ts';

@@ -9,7 +9,7 @@ import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { compare, defineFault, defineReporter, defineScenario, faults, run, tune } from '../../index.ts';
-import { groupScenarios } from '../../judge/scoring/summary.ts';
+import { groupScenarios } from '../../judge/scoring/totals/summary.ts';
 
 /** A detector whose timeout is `factor` times the longest gap so far. */
 const maxGap = defineDetector({

@@ -317,7 +317,7 @@ async function parseDowntimeThreshold(text: string) {
   const { isLimitParseError, parseLimitExpression } = await import(
     '../../judge/scoring/checks/limit-expression.ts'
   );
-  const { thresholdMetrics } = await import('../../judge/scoring/metrics.ts');
+  const { thresholdMetrics } = await import('../../judge/scoring/totals/metrics.ts');
   const where = 'flag --threshold';
   const { metric = DOWNTIME_METRIC, expression = text } = METRIC_PREFIX.exec(text)?.groups ?? {};
   if (metric !== DOWNTIME_METRIC) {

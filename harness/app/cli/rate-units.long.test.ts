@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { buildTradeoffData } from '../../../reports/charts/tradeoff/data.ts';
 import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
-import { groupScenarios } from '../../judge/scoring/summary.ts';
+import { groupScenarios } from '../../judge/scoring/totals/summary.ts';
 
 const SCENARIO = `
 heartbeat: { interval: 10s }

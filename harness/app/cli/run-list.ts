@@ -12,7 +12,7 @@ import { sum } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
-import { formatSenderSample } from '../../judge/scoring/prose.ts';
+import { formatSenderSample } from '../../judge/scoring/totals/prose.ts';
 import { CAPABILITIES_BY_CLUSTER } from '../../run/cluster/capabilities.ts';
 import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import { describeLengthenedTimes } from '../../run/scenario/at-interval.ts';

@@ -6,7 +6,7 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../dev/testing/metrics.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { resolveRealSystems } from '../../judge/candidates/programs/real-systems.ts';
-import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
+import { describeScenarioPatterns } from '../../judge/scoring/totals/row-pattern.ts';
 import { runFromOptions } from '../api/run.ts';
 
 const FILES = {

@@ -6,7 +6,7 @@ import { logLines } from '../../catalogue/systems/logs/lines.ts';
 import { LogOpinionTracker } from '../../catalogue/systems/run/shared/opinions.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { resolveRealSystems } from '../../judge/candidates/programs/real-systems.ts';
-import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
+import { describeScenarioPatterns } from '../../judge/scoring/totals/row-pattern.ts';
 import { acceptKnownFailures } from '../../run/known-failures.ts';
 import { findAndLoadConfig } from './config.ts';
 import { planRun } from './select.ts';

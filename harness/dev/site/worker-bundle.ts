@@ -18,7 +18,7 @@ const NODE_ONLY_MODULES = [
 ].map((path) => join(packageRoot(), path));
 
 /** The only module that needs `node:crypto` for an exercise. */
-const HASHING_MODULE = join(packageRoot(), 'harness/judge/scoring/description.ts');
+const HASHING_MODULE = join(packageRoot(), 'harness/judge/scoring/totals/description.ts');
 
 /** Returns the path of the stand-in for an imported module, if the original needs Node.js. */
 export function findWorkerStandIn(id: string, importer: string): string | undefined {

@@ -2,7 +2,7 @@
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { Failure, SequenceTimeline } from '../../base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
-import { deriveFindings } from '../../judge/scoring/findings.ts';
+import { deriveFindings } from '../../judge/scoring/conclusions/findings.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from './results.ts';
 
 const BASE_SCENARIO = SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!;

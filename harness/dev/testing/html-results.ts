@@ -4,7 +4,7 @@ import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
-import { deriveFindings } from '../../judge/scoring/findings.ts';
+import { deriveFindings } from '../../judge/scoring/conclusions/findings.ts';
 import { renderReportFiles } from './reports.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from './results.ts';
 

@@ -5,10 +5,10 @@ import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { median } from '../../base/stats/arrays.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
 import { buildOpinionTimeline, replayOpinions } from '../../judge/candidates/opinions.ts';
-import { scoreObservation } from '../../judge/scoring/observation.ts';
-import { buildObserverPeerPairs } from '../../judge/scoring/pairs.ts';
-import { buildScoringScope } from '../../judge/scoring/scope.ts';
-import { getPlannedScoredSpans } from '../../judge/scoring/truth.ts';
+import { scoreObservation } from '../../judge/scoring/trial/observation.ts';
+import { buildObserverPeerPairs } from '../../judge/scoring/trial/pairs.ts';
+import { buildScoringScope } from '../../judge/scoring/trial/scope.ts';
+import { getPlannedScoredSpans } from '../../judge/scoring/trial/truth.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
 export interface ParityMetrics {

@@ -9,9 +9,9 @@ import type { Estimate } from '../../base/stats/intervals.ts';
 import { computeMeanDetectionTime } from '../../base/stats/restricted-mean.ts';
 import { computeMedianDetectionTime } from '../../base/stats/survival.ts';
 import { CrashDetectionTally } from '../../judge/scoring/aggregation/events.ts';
-import { perCandidateMetrics } from '../../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../../judge/scoring/overhead/overhead.ts';
-import { addFiguresToRow } from '../../judge/scoring/row.ts';
+import { perCandidateMetrics } from '../../judge/scoring/totals/metrics.ts';
+import { addFiguresToRow } from '../../judge/scoring/totals/row.ts';
 
 /** A name that breaks HTML, Markdown and CSV unless it is escaped. */
 export const MARKUP_INJECTION_STRING = '</script><img src=x onerror=alert(1)>|`=1+1';

@@ -9,7 +9,7 @@ import { expect } from 'vitest';
 import { describeFindings } from '../../../reports/findings.ts';
 import type { Result } from '../../base/result.ts';
 import { run } from '../../index.ts';
-import { groupScenarios } from '../../judge/scoring/summary.ts';
+import { groupScenarios } from '../../judge/scoring/totals/summary.ts';
 import { listBuiltInScenarios, loadBuiltInSuites } from '../../run/scenario/find.ts';
 import { flatline, SINGLE_JOB_FLAGS } from './cli.ts';
 import { createTestFolder } from './projects.ts';

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { buildRunReport } from '../../../reports/sections/run.ts';
 import { RunResult } from '../../app/api/result.ts';
 import type { Result } from '../../base/result.ts';
-import { groupScenarios } from '../../judge/scoring/summary.ts';
+import { groupScenarios } from '../../judge/scoring/totals/summary.ts';
 import { renderReportFiles } from './reports.ts';
 
 /** Captures the names in a sentence that declares a winner. */

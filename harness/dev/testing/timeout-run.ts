@@ -2,7 +2,7 @@
 import type { Row } from '../../base/result/row.ts';
 import type { Result } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
-import { deriveFindings } from '../../judge/scoring/findings.ts';
+import { deriveFindings } from '../../judge/scoring/conclusions/findings.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from './results.ts';
 
 export interface ObservedConfiguration {

@@ -6,7 +6,7 @@ import { runFromOptions } from '../../app/api/run.ts';
 import type { Row } from '../../base/result/row.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
-import { perCandidateMetrics } from '../../judge/scoring/metrics.ts';
+import { perCandidateMetrics } from '../../judge/scoring/totals/metrics.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
 interface CoverageCase {

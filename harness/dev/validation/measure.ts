@@ -18,11 +18,11 @@ import { type IncarnationHeartbeats, Replay } from '../../judge/candidates/repla
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';
 import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { toReplayableLife } from '../../judge/scoring/margins/heartbeats.ts';
-import { scoreObservation } from '../../judge/scoring/observation.ts';
-import { buildScoringScope } from '../../judge/scoring/scope.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
+import { scoreObservation } from '../../judge/scoring/trial/observation.ts';
+import { buildScoringScope } from '../../judge/scoring/trial/scope.ts';
+import { getPlannedScoredSpans } from '../../judge/scoring/trial/truth.ts';
 import { buildScoringPlan, type ScoringPlan, TrialScorer } from '../../judge/scoring/trial.ts';
-import { getPlannedScoredSpans } from '../../judge/scoring/truth.ts';
 import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { type ReplayTask, sumReplayObservedTime } from '../../judge/tuning/replay-input.ts';
 import { runReplayTask } from '../../judge/tuning/task.ts';

@@ -9,7 +9,7 @@
 import type { TrialBlockValues } from '../../base/result/row.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { computeHourlyRate } from '../../base/stats/mistakes.ts';
-import { decodeObservedCrashes } from '../scoring/paired-crashes.ts';
+import { decodeObservedCrashes } from '../scoring/totals/paired-crashes.ts';
 import { prepareRateTest, type UnjudgedComparison } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';
 import type { ComparisonSideRow, ComparisonSideScenario } from './result.ts';

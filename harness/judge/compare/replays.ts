@@ -1,5 +1,5 @@
 /** Measures the rows of two replays of one recording, which store estimates and no results of single trials. */
-import { perCandidateMetrics } from '../scoring/metrics.ts';
+import { perCandidateMetrics } from '../scoring/totals/metrics.ts';
 import { measureFromEstimates, type RowComparisonInput, type UnjudgedComparison } from './measures.ts';
 
 export function measureReplayedMetrics(subject: RowComparisonInput): UnjudgedComparison[] {

@@ -1,6 +1,6 @@
 /** Lists the values of two rows that were measured under unequal revisions, and judges none of them. */
 import { isRevisedSince } from '../../base/result/revision.ts';
-import { perCandidateMetrics } from '../scoring/metrics.ts';
+import { perCandidateMetrics } from '../scoring/totals/metrics.ts';
 import type { UnjudgedComparison } from './measures.ts';
 import type { MatchedRowPair, ScenarioPair } from './pairs.ts';
 import { priceSides } from './traffic.ts';

@@ -6,10 +6,10 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
-import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/allowance.ts';
-import type { ReplayedDeadlinesAndSuspicions } from '../scoring/incident.ts';
-import type { PairScore } from '../scoring/observation.ts';
-import type { ReplayablePeerHistory } from '../scoring/stories.ts';
+import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/trial/allowance.ts';
+import type { ReplayedDeadlinesAndSuspicions } from '../scoring/trial/incident.ts';
+import type { PairScore } from '../scoring/trial/observation.ts';
+import type { ReplayablePeerHistory } from '../scoring/trial/stories.ts';
 
 /** Returns the persistent suspicions that scoring found for one observer and peer in a run. */
 export function listScoredPersistentSuspicions({ persistent }: PairScore): PersistentSuspicions[] {

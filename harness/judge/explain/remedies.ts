@@ -5,7 +5,7 @@
 
 import type { Ms } from '../../base/model/cluster.ts';
 import type { HeartbeatObstacle } from '../../base/result/incident.ts';
-import { type ReplayedDeadlinesAndSuspicions, replayPeerIncarnation } from '../scoring/incident.ts';
+import { type ReplayedDeadlinesAndSuspicions, replayPeerIncarnation } from '../scoring/trial/incident.ts';
 import type { WatchedConfiguration } from '../tuning/neighbours.ts';
 import { SILENCE_MARGIN } from '../tuning/silence-margin.ts';
 import { type ConfigurationReplayTotals, type EventToExplain, SLOW_DETECTION_FACTOR } from './search.ts';

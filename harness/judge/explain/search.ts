@@ -7,13 +7,13 @@ import type { Incident } from '../../base/result/incident.ts';
 import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { lowerBound, median } from '../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
-import type { CountedFalsePositive } from '../scoring/counted-false-positives.ts';
+import type { CountedFalsePositive } from '../scoring/trial/counted-false-positives.ts';
 import {
   findHeartbeatIndexBeforeSuspicion,
   type ReplayedDeadlinesAndSuspicions,
   replayPeerIncarnation,
-} from '../scoring/incident.ts';
-import type { ReplayablePeerHistory } from '../scoring/stories.ts';
+} from '../scoring/trial/incident.ts';
+import type { ReplayablePeerHistory } from '../scoring/trial/stories.ts';
 import type { WatchedConfiguration } from '../tuning/neighbours.ts';
 import { EVENT_TIME_TOLERANCE_MS } from './gaps.ts';
 import { findPersistentSuspicionsInLife, mergePersistenceCounts } from './persistent.ts';

@@ -8,9 +8,9 @@ import type { HeartbeatObstacle } from '../../base/result/incident.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import type { GroundTruthEvent, Observation, Trace, Trial } from '../../trace/trace.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
-import type { PeerIncarnationHistory } from '../scoring/incident.ts';
 import { HeartbeatSlidingWindow } from '../scoring/margins/heartbeats.ts';
-import type { ReplayablePeerHistory } from '../scoring/stories.ts';
+import type { PeerIncarnationHistory } from '../scoring/trial/incident.ts';
+import type { ReplayablePeerHistory } from '../scoring/trial/stories.ts';
 import { extractSenderLives } from '../tuning/lives.ts';
 import { requireDownsamplingFactor } from '../tuning/thinning.ts';
 

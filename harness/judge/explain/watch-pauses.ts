@@ -10,7 +10,7 @@ import { findRecordingGaps, type MergedWatchTrace, toWallClockTime } from '../..
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { ReceivedHeartbeats } from '../../trace/trace.ts';
 import { BUFFER_DRAIN_FRACTION } from '../../trace/without-pauses.ts';
-import type { ReplayablePeerHistory } from '../scoring/stories.ts';
+import type { ReplayablePeerHistory } from '../scoring/trial/stories.ts';
 import type { EventToExplain } from './search.ts';
 
 export interface SubtractedWatchPauses {

@@ -4,8 +4,8 @@ import type { ScenarioResult } from '../../base/result.ts';
 import { renderReportFiles } from '../../dev/testing/reports.ts';
 import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 import { decideExitCode } from '../../run/exit-code.ts';
-import { deriveFindings } from './findings.ts';
-import { groupScenarios } from './summary.ts';
+import { deriveFindings } from './conclusions/findings.ts';
+import { groupScenarios } from './totals/summary.ts';
 
 const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
 const valid = { ...scenario, invalid: [], checks: [], warnings: [] };

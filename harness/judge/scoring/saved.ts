@@ -14,7 +14,7 @@ import { SCORES_FOLDER } from '../../trace/run-folder.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
 import { mergeLatenessTallies, type SerializedLatenessTally } from './overhead/lateness.ts';
-import { addFiguresToRow } from './row.ts';
+import { addFiguresToRow } from './totals/row.ts';
 import type { TrialScore } from './trial.ts';
 
 /** A scenario's score as plain data, which is serialised without loss of precision. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineDetector } from '../../base/detector.ts';
-import { hasSettledForFit } from './settling.ts';
+import { hasSettledForFit } from './trial/settling.ts';
 
 const fading = (gain) => (seq) => 1200 + 1000 * (1 - gain) ** seq;
 

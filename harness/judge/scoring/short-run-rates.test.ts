@@ -4,7 +4,7 @@ import { Rng } from '../../base/stats/random.ts';
 import { estimateRateFromBlocks } from '../../base/stats/rates.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { judgeThreshold } from './checks/verdict.ts';
-import { estimateHourlyRateFromCount } from './estimates.ts';
+import { estimateHourlyRateFromCount } from './totals/estimates.ts';
 
 function judgeOneHour(count, confidence = 0.95) {
   const rate = estimateRateFromBlocks([{ count: [count], observedTime: [HOUR], suspected: [0] }]);

@@ -1,6 +1,6 @@
 /** The one way to tune detectors on a recording, for `tune --target` and `run --network --fit`. */
 import type { Candidate } from '../../base/model/candidate.ts';
-import { TIE_RATIO } from '../scoring/choice.ts';
+import { TIE_RATIO } from '../scoring/conclusions/choice.ts';
 import type { DetectorParams } from '../scoring/margins/ranges.ts';
 import { combineSelectionAndTestResults, getSilenceMargin, isProven, type SafetyReplay } from './evaluate.ts';
 import type { ReplayPoolOptions } from './pool-options.ts';

@@ -17,8 +17,8 @@ import {
   suspectedTimeFractionBounds,
 } from '../../base/stats/rates.ts';
 import type { ReplayTotals } from '../candidates/replay.ts';
-import { toHourlyRateEstimate } from '../scoring/estimates.ts';
-import { formatAggregateId, type ReplayedDetectionTimes } from '../scoring/metric.ts';
+import { toHourlyRateEstimate } from '../scoring/totals/estimates.ts';
+import { formatAggregateId, type ReplayedDetectionTimes } from '../scoring/totals/metric.ts';
 import type { TradeoffCurveAccumulator } from './curve.ts';
 import {
   addPeriodicCheckDelay,

@@ -1,6 +1,6 @@
 /** Evaluates the replays of a configuration against the targets, with the safety margin. */
 import { findMax } from '../../base/stats/arrays.ts';
-import type { TraceReplayMeasurements } from '../scoring/metric.ts';
+import type { TraceReplayMeasurements } from '../scoring/totals/metric.ts';
 import { type DecisionOption, type KeepOrChangeInput, passesTargetsWithMargin } from './decision.ts';
 import { MIN_QUERY_ACCURACY } from './frontier.ts';
 import type { ConfigurationReplayResult, TargetVerdict } from './result.ts';

@@ -6,8 +6,8 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
-import { type Allowance, computeAllowanceEnd } from '../scoring/allowance.ts';
 import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../scoring/margins/heartbeats.ts';
+import { type Allowance, computeAllowanceEnd } from '../scoring/trial/allowance.ts';
 
 /**
  * The maximum number of heartbeats to search for the end of an allowance. This bounds the memory used for a

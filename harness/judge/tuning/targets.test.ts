@@ -3,7 +3,7 @@ import type { MetricUnit } from '../../base/model/checks.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { formatAggregate } from '../scoring/checks/limit-expression.ts';
-import { tuneTargetMetrics } from '../scoring/metrics.ts';
+import { tuneTargetMetrics } from '../scoring/totals/metrics.ts';
 import type { ConfigurationReplayResult } from './result.ts';
 import { computeRankKey, parseTarget, parseTargets, selectBestForTargets } from './targets.ts';
 

@@ -2,8 +2,8 @@
 import { availableParallelism } from 'node:os';
 import type { BudgetFit, FitOutcome, UnmetThreshold } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
-import { DEFAULT_BUDGET_PER_LINK_HOUR } from '../../judge/scoring/budget.ts';
 import { doesThresholdApplyToRow } from '../../judge/scoring/checks/checks.ts';
+import { DEFAULT_BUDGET_PER_LINK_HOUR } from '../../judge/scoring/totals/budget.ts';
 import { findBestSettings } from '../../judge/tuning/best-settings.ts';
 import { evaluateAgainstTargets, isProven, isUsable } from '../../judge/tuning/evaluate.ts';
 import type { Recording } from '../../judge/tuning/recording.ts';

@@ -7,7 +7,7 @@ import { sumBy } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { formatRateExact, type Rate } from '../../base/util/rate.ts';
 import { formatList, pluralize } from '../../base/util/text.ts';
-import { resolvePlannedBudget } from '../../judge/scoring/budget.ts';
+import { resolvePlannedBudget } from '../../judge/scoring/totals/budget.ts';
 import { isBuiltInScenarioFile } from '../scenario/find.ts';
 import { findReasonNotToFit } from './candidates.ts';
 import { countTuningTrials, withBudget } from './exposure.ts';

@@ -4,7 +4,7 @@ import { changesClock, slowsNode, targetsHost, targetsLinks } from '../../base/e
 import type { Ms } from '../../base/model/cluster.ts';
 import type { FaultEvent } from '../../base/model/fault.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
-import { getRewarmDuration } from '../../judge/scoring/truth.ts';
+import { getRewarmDuration } from '../../judge/scoring/trial/truth.ts';
 import { reduceJitter } from '../scenario/less-jitter.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { sum } from '../../base/stats/arrays.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
-import { sumSuspicionCounts } from '../../judge/scoring/estimates.ts';
 import { CloseCallFinder } from '../../judge/scoring/margins/close-calls.ts';
 import { countScoreFalsePositives } from '../../judge/scoring/margins/score.ts';
+import { sumSuspicionCounts } from '../../judge/scoring/totals/estimates.ts';
 import { buildScoringPlan, TrialScorer } from '../../judge/scoring/trial.ts';
 import { SettingReplayer } from '../../judge/tuning/search/replayer.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';

@@ -4,7 +4,7 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
-import { warnOfShortTrials } from '../../judge/scoring/short-trials.ts';
+import { warnOfShortTrials } from '../../judge/scoring/totals/short-trials.ts';
 import { sumScoredPhases } from '../scenario/adapt.ts';
 import { planDecidingRun, withBudget } from './exposure.ts';
 import type { PlannedBudget } from './group-plan.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { getRewarmDuration } from '../../judge/scoring/truth.ts';
+import { getRewarmDuration } from '../../judge/scoring/trial/truth.ts';
 import { parseScenario } from './parse.ts';
 
 test('all-down scores most of the recovery, also with a slow heartbeat', async () => {

@@ -4,7 +4,7 @@ import type { ScenarioBody } from '../../base/model/scenario.ts';
 import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Rate } from '../../base/util/rate.ts';
-import { planRateUnit } from '../../judge/scoring/rate-unit.ts';
+import { planRateUnit } from '../../judge/scoring/totals/rate-unit.ts';
 
 /** A number of directed links, or the kind of subject that has no fixed number. */
 type ClusterSize = number | 'a protocol or a system' | 'a trace';

@@ -9,7 +9,7 @@ import {
   type TestHeartbeat,
   writeTestTrace,
 } from '../../dev/testing/traces.ts';
-import { poolFigures } from '../../judge/scoring/figures.ts';
+import { poolFigures } from '../../judge/scoring/totals/figures.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';

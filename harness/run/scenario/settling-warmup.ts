@@ -16,7 +16,7 @@ import {
   countWarmupHeartbeats,
   hasSettledForFit,
   MAX_SETTLING_HEARTBEATS,
-} from '../../judge/scoring/settling.ts';
+} from '../../judge/scoring/trial/settling.ts';
 import { setWarmup } from './at-interval.ts';
 import { isBuiltInScenarioFile } from './find.ts';
 import { isFromFlags } from './given.ts';

@@ -3,8 +3,8 @@ import type { Row } from '../../../harness/base/result/row.ts';
 import type { Result } from '../../../harness/base/result.ts';
 import { poissonInterval } from '../../../harness/base/stats/intervals.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
-import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
-import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
+import { groupScenarios } from '../../../harness/judge/scoring/totals/summary.ts';
 import { formatRunHeadline } from '../../findings.ts';
 import { buildTradeoffData } from './data.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { formatRateUnitName } from '../../../harness/base/util/rate.ts';
-import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
+import type { ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
 import { DEFAULT_CHART_WIDTH_PX } from '../theme.ts';
 import { noteCalculatedRatesInAxisTitle } from './calculated-line.ts';
 import { buildTradeoffData, hasDetectionTimes } from './data.ts';

@@ -14,7 +14,7 @@ import {
   type PooledCurvePoint,
   poolCurves,
 } from '../../../harness/judge/scoring/curves/pool.ts';
-import type { ConfigurationSummary, ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
 import {
   convertHourlyEstimate,
   formatRateValue,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { buildLossyLinkScenario } from '../../../harness/dev/testing/lossy-link.ts';
 import { listCurvesAtBudget } from '../../../harness/judge/scoring/curves/pool.ts';
-import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../../harness/judge/scoring/totals/summary.ts';
 import { buildTradeoffData } from './data.ts';
 import { buildPlotFrame } from './frame.ts';
 import { buildTradeoffChart } from './index.ts';

@@ -5,11 +5,11 @@
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { unique } from '../../../harness/base/stats/arrays.ts';
 import { formatRate, formatRateUnitName } from '../../../harness/base/util/rate.ts';
-import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
-import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
-import { moveToFittedBudget } from '../../../harness/judge/scoring/fitted-budgets.ts';
-import { restateLinkGroupWarnings } from '../../../harness/judge/scoring/link-groups.ts';
-import { groupScenarios, type ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
+import { moveToFittedBudget } from '../../../harness/judge/scoring/conclusions/fitted-budgets.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/totals/budget.ts';
+import { restateLinkGroupWarnings } from '../../../harness/judge/scoring/totals/link-groups.ts';
+import { groupScenarios, type ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
 import { formatBudgetFlag, replaceBudgetFlag } from '../../next-run.ts';
 import { formatRateValue } from '../../quantities.ts';
 import { formatGroupBudget } from '../../sections/fitted-budgets.ts';

@@ -2,7 +2,7 @@
  * Lets readers switch between false-positive budgets without JavaScript. Content that depends on the budget
  * is rendered once per budget, and CSS shows the version whose radio button is checked.
  */
-import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/totals/budget.ts';
 import { buildRepeatCommand, formatBudgetFlag, replaceBudgetFlag } from '../../next-run.ts';
 import { formatFalsePositiveBudget } from '../../quantities.ts';
 import { renderCopyableCode } from '../blocks.ts';

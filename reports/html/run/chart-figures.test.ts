@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { buildTimeoutRun } from '../../../harness/dev/testing/timeout-run.ts';
-import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../../harness/judge/scoring/totals/summary.ts';
 import type { TradeoffPoint } from '../../charts/tradeoff/model.ts';
 import { renderTradeoffChartFigure } from './chart-figures.ts';
 

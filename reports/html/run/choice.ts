@@ -4,7 +4,7 @@
  */
 import type { Finding } from '../../../harness/base/result/findings.ts';
 import { memoizeWeak } from '../../../harness/base/stats/memoize.ts';
-import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/totals/budget.ts';
 import { ANSWER_KINDS, type FindingStatement } from '../../findings/statement.ts';
 import { describeFindings, isHeadline } from '../../findings.ts';
 import { formatBudgetFlag } from '../../next-run.ts';

@@ -3,7 +3,7 @@ import type { Row } from '../../../harness/base/result/row.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { renderReportFiles } from '../../../harness/dev/testing/reports.ts';
 import { SAMPLE_LONGEST_FALSE_POSITIVE, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
-import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
 import { buildRunReport } from '../../sections/run.ts';
 
 async function pageWith(settings: number, scenarios: number): Promise<string> {

@@ -10,7 +10,7 @@ import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { getTrialNumberInResult } from '../../../harness/base/trial-number.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
-import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary } from '../../../harness/judge/scoring/totals/summary.ts';
 import { createIncidentTimeFormatter } from '../../incident/clock.ts';
 import { buildExplainCommandLine, locateLongestFalsePositive } from '../../incident/command.ts';
 import {

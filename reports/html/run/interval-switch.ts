@@ -4,8 +4,11 @@
  */
 import type { Result } from '../../../harness/base/result.ts';
 import { formatDurationExact } from '../../../harness/base/util/format-time.ts';
-import { findIntervalSweeps, type HeartbeatIntervalSweep } from '../../../harness/judge/scoring/frontier.ts';
-import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
+import {
+  findIntervalSweeps,
+  type HeartbeatIntervalSweep,
+} from '../../../harness/judge/scoring/conclusions/frontier.ts';
+import type { ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
 import { formatHeartbeatInterval } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 

@@ -1,5 +1,5 @@
 import { showsOnlyLeadership } from '../../../harness/base/result/subject.ts';
-import { lacksLivePeers, type ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
+import { lacksLivePeers, type ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
 import { hasDetectionTimes } from '../../charts/tradeoff/data.ts';
 
 /** Whether a group has more to show than the numbers that its headline states. */

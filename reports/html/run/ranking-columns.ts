@@ -1,6 +1,6 @@
 /** Divides the columns of the ranked table between the first screen and a table further down. */
 
-import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
+import type { ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
 import { chooseCurveLooks } from '../../charts/tradeoff/looks.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import type { TableBlock, TableCell, TableColumn } from '../../model.ts';

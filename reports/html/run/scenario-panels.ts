@@ -8,7 +8,7 @@ import {
   groupScenarios,
   lacksLivePeers,
   type ScenarioGroup,
-} from '../../../harness/judge/scoring/summary.ts';
+} from '../../../harness/judge/scoring/totals/summary.ts';
 import {
   buildScenarioTradeoffData,
   hasDetectionTimes,

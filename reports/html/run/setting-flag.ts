@@ -1,7 +1,7 @@
 /** The flag that selects a configuration, which the page offers for copying. */
 import { findFittedSetting } from '../../../harness/base/fit.ts';
 import { quoteShellArgument } from '../../../harness/base/platform/quoting.ts';
-import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary } from '../../../harness/judge/scoring/totals/summary.ts';
 import { buildSubjectArguments } from '../../next-run.ts';
 
 /** Returns undefined if the label does not select the configuration, as for a detector from a file. */

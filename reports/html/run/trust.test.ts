@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Result } from '../../../harness/base/result.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
-import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
 import { createRunPage } from './page.ts';
 import { renderSampleSizeAndWarnings } from './trust.ts';
 

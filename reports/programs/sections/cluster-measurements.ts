@@ -1,6 +1,6 @@
 /** The measurements that accompany the verdicts on a cluster. */
 import type { Result } from '../../../harness/base/result.ts';
-import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../../harness/judge/scoring/totals/summary.ts';
 import type { ReportBlock, TableBlock } from '../../model.ts';
 import { buildFailoverTables } from '../failovers.ts';
 import { buildLossBlocks } from '../lost-writes.ts';

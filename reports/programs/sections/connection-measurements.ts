@@ -6,7 +6,7 @@ import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { findMax, findMin, sumBy } from '../../../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
-import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../../harness/judge/scoring/totals/summary.ts';
 import {
   buildTable,
   defineNumberColumn,

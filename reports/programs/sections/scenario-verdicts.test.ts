@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../harness/base/result/checks.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { renderReportFiles } from '../../../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../../harness/dev/testing/results.ts';
-import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
 import { redirectHints, voidDependentPasses } from '../../../harness/judge/scoring/programs/prerequisites.ts';
 import { formatRunHeadline } from '../../findings.ts';
 import { isPassFailRun } from '../../scenario-verdicts.ts';

@@ -1,6 +1,6 @@
 /** The table of the traffic, CPU time and memory that were measured on real systems. */
 import { isConnectionRun } from '../../../harness/base/result/subject.ts';
-import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary } from '../../../harness/judge/scoring/totals/summary.ts';
 import { buildTable, defineNumberColumn, defineTextColumn, type TableBlock } from '../../model.ts';
 import { formatByteRate, formatRoundedNumber } from '../../quantities.ts';
 

@@ -5,8 +5,8 @@ import { getReportedOrigin } from '../../../harness/base/model/scenario-identity
 import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { unique } from '../../../harness/base/stats/arrays.ts';
 import { formatList } from '../../../harness/base/util/text.ts';
-import { listExchanges, listTransports } from '../../../harness/judge/scoring/row-pattern.ts';
-import { lacksLivePeers, type ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
+import { listExchanges, listTransports } from '../../../harness/judge/scoring/totals/row-pattern.ts';
+import { lacksLivePeers, type ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
 import { formatIntervalsInUse, summarizeProtocols } from '../../heartbeat-setup.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../../text.ts';
 import { describeObservedTime } from '../ranked-table.ts';

@@ -5,7 +5,7 @@ import type { CheckResult } from '../../../harness/base/result/checks.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { renderReportFiles } from '../../../harness/dev/testing/reports.ts';
 import { buildTimeoutRun } from '../../../harness/dev/testing/timeout-run.ts';
-import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
 import type { RenderOptions } from '../../define.ts';
 import { buildRunReport } from '../run.ts';
 

@@ -6,7 +6,7 @@
 import type { MeasuredOverhead } from '../../../harness/base/measured.ts';
 import { listInvalidReasons } from '../../../harness/base/result/outcome.ts';
 import type { Result } from '../../../harness/base/result.ts';
-import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../../harness/judge/scoring/totals/summary.ts';
 import { summarizeCalculatedPass } from '../../calculation.ts';
 import { describeUncheckedRun } from '../../checks.ts';
 import { omitExplainedFindings } from '../../explained.ts';

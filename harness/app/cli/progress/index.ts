@@ -8,7 +8,7 @@ import { type EndedScenario, silentProgress } from '../../../base/progress.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { formatDuration, formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { wrapText } from '../../../base/util/text.ts';
-import { isSimulatedShortForm } from '../../../judge/scoring/summary.ts';
+import { isSimulatedShortForm } from '../../../judge/scoring/totals/summary.ts';
 import { createProgressEmitter } from '../../api/progress.ts';
 import type { SelectedRunPlan } from '../../config/select.ts';
 import type { Terminal } from '../terminal.ts';

@@ -4,7 +4,7 @@ import type { Row } from '../../../base/result/row.ts';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../../dev/testing/comparisons.ts';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { EventDetectionTally } from '../../scoring/aggregation/events.ts';
-import { requireMetric } from '../../scoring/metrics.ts';
+import { requireMetric } from '../../scoring/totals/metrics.ts';
 import { compareSides } from '../compare.ts';
 import type { ComparisonSide } from '../result.ts';
 

@@ -9,7 +9,7 @@ import {
   minSampleSizeForQuantile,
 } from '../../../base/stats/intervals.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { perCandidateMetrics } from '../../scoring/metrics.ts';
+import { perCandidateMetrics } from '../../scoring/totals/metrics.ts';
 import type { UnjudgedComparison } from '../measures.ts';
 import type { MatchedRowPair } from '../pairs.ts';
 import type { ComparisonSideRow } from '../result.ts';

@@ -10,7 +10,7 @@ import { findRunningTerms } from '../../scoring/programs/leadership/owners.ts';
 import { getStores } from '../../scoring/programs/leadership/store-access.ts';
 import { findOverlaps, findOwnTerms, listAnnouncedLeaders } from '../../scoring/programs/leadership/terms.ts';
 import { formatLength, formatTrialTime } from '../../scoring/programs/trial-wording.ts';
-import { getActualScoredSpans } from '../../scoring/truth.ts';
+import { getActualScoredSpans } from '../../scoring/trial/truth.ts';
 
 /** Returns the first overlap that reaches a limit. */
 export function findLongOverlap(trial: RecordedTrial, limit: Ms): Symptom | undefined {

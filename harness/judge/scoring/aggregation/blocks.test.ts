@@ -8,7 +8,7 @@ import {
   N1_TO_OBSERVER_LINK,
   N2_TO_OBSERVER_LINK,
 } from '../../../dev/testing/literal-trials.ts';
-import type { PairScore, PairScoringContext } from '../observation.ts';
+import type { PairScore, PairScoringContext } from '../trial/observation.ts';
 import { computeBlockLength, findLongestFaultDuration, TimeBlockGrid } from './blocks.ts';
 
 const span = (from: number, until: number) => ({ from, until });

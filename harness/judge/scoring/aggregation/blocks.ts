@@ -8,8 +8,8 @@ import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
-import type { PairScore, PairScoringContext } from '../observation.ts';
-import { findLongestRandomFaultDuration } from '../random-faults.ts';
+import type { PairScore, PairScoringContext } from '../trial/observation.ts';
+import { findLongestRandomFaultDuration } from '../trial/random-faults.ts';
 
 /** A time block lasts at least this many heartbeat intervals. */
 export const MIN_BLOCK_INTERVALS = 10;

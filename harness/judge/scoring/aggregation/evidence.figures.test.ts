@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../../base/stats/random.ts';
 import type { CrashOutcome } from '../../../base/stats/survival.ts';
-import type { ClusterEvidence } from '../cluster.ts';
 import { LatenessTally } from '../overhead/lateness.ts';
-import type { ScopeScore } from '../scope.ts';
+import type { ClusterEvidence } from '../totals/cluster.ts';
+import type { ScopeScore } from '../trial/scope.ts';
 import { EvidenceTally, poolEvidence } from './evidence.ts';
 import { MAX_KEPT_CRASH_OUTCOMES } from './first-trials.ts';
 import { ZERO_CANDIDATE_SUMS } from './sums.ts';

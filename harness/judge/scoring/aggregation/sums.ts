@@ -5,9 +5,9 @@
 
 import type { Ms } from '../../../base/model/cluster.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
-import type { FalsePositiveCause } from '../observation.ts';
-import { type PeerReadmissionCounts, ZERO_READMISSION_COUNTS } from '../persistence.ts';
-import type { RewarmTimes } from '../rewarm.ts';
+import type { FalsePositiveCause } from '../trial/observation.ts';
+import { type PeerReadmissionCounts, ZERO_READMISSION_COUNTS } from '../trial/persistence.ts';
+import type { RewarmTimes } from '../trial/rewarm.ts';
 
 export interface CandidateSums extends RewarmTimes {
   /** The number of crashes that were planned in scored time. */

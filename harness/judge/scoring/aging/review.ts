@@ -19,7 +19,7 @@ import { isExternalProgram } from '../../candidates/kinds.ts';
 import { createLinkDetectorFactory } from '../../candidates/opinions.ts';
 import type { IncarnationHeartbeats } from '../../candidates/replay.ts';
 import { meetsLimit } from '../checks/verdict.ts';
-import { HEARTBEATS_UNTIL_SETTLED } from '../settling.ts';
+import { HEARTBEATS_UNTIL_SETTLED } from '../trial/settling.ts';
 import { isCandidateInTrial } from '../trial.ts';
 import { SteadyHeartbeats } from './heartbeats.ts';
 import { OldDetector } from './old-detector.ts';

@@ -12,9 +12,9 @@ import { createReplayTotals, Replay } from '../../candidates/replay.ts';
 import { countsAsDetection } from '../../candidates/timeout.ts';
 import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../margins/heartbeats.ts';
 import { listReplayableLives } from '../margins/trial-ranges.ts';
-import type { ObserverPeerPair } from '../pairs.ts';
-import { findLeadIn, PROGRAM_LEAD_IN_HEARTBEATS } from '../settling.ts';
-import { findResumeTime } from '../short-crashes.ts';
+import type { ObserverPeerPair } from '../trial/pairs.ts';
+import { findLeadIn, PROGRAM_LEAD_IN_HEARTBEATS } from '../trial/settling.ts';
+import { findResumeTime } from '../trial/short-crashes.ts';
 import { type AssumedCrash, cutLifeAtCrash, placeCrashesInLife } from './draw.ts';
 
 /** What one detector did on a link. */

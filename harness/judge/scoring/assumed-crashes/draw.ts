@@ -20,7 +20,7 @@ import {
   viewAsReplayableLife,
 } from '../margins/heartbeats.ts';
 import { groupOvertakenByBase } from '../margins/overtaken.ts';
-import type { PairScoringContext } from '../observation.ts';
+import type { PairScoringContext } from '../trial/observation.ts';
 
 /** Knows the mean to 0.5% of an interval, and puts 160 crashes beyond the p99. */
 export const CRASHES_PER_RUN: number = 16_384;

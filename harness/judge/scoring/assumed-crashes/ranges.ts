@@ -11,7 +11,7 @@ import {
   type TuningCrash,
   type TuningRecording,
 } from '../margins/recording.ts';
-import { HEARTBEATS_UNTIL_SETTLED } from '../settling.ts';
+import { HEARTBEATS_UNTIL_SETTLED } from '../trial/settling.ts';
 import { type AssumedCrash, cutLifeAtCrash, drawCrashTimes, placeCrashes } from './draw.ts';
 
 /** Puts about 50 crashes beyond the p99. A judgement call. */

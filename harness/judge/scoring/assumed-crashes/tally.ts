@@ -5,7 +5,7 @@ import { BLOCKS_PER_RUN } from '../../../base/stats/block-means.ts';
 import { FrequencyTally } from '../../../base/stats/frequencies.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import type { EventDetectionStats } from '../aggregation/events.ts';
-import type { DelayingFault } from '../random-faults.ts';
+import type { DelayingFault } from '../trial/random-faults.ts';
 
 /** The assumed crashes of some trials, as plain data. */
 export interface AssumedCrashParts {

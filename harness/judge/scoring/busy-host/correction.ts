@@ -12,10 +12,10 @@ import {
   totalSpanDuration,
 } from '../../../trace/timeline.ts';
 import type { HostDelay, RecordedTrial } from '../../../trace/trace.ts';
-import { findExcusedSpans } from '../observation.ts';
-import type { ObserverPeerPair } from '../pairs.ts';
 import { getRuleDefinition } from '../rules/index.ts';
 import { RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
+import { findExcusedSpans } from '../trial/observation.ts';
+import type { ObserverPeerPair } from '../trial/pairs.ts';
 import { listHostDelays, measureDelay, selectDelays } from './delays.ts';
 import { findLagLimit, findSubjectTimes } from './lag-limit.ts';
 

@@ -6,7 +6,7 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { CalculatedCurvePoint, MarginCurve } from '../../../base/result/curves.ts';
 import type { Row } from '../../../base/result/row.ts';
-import { resolvePlannedBudget } from '../budget.ts';
+import { resolvePlannedBudget } from '../totals/budget.ts';
 import { prepareRateCalculation } from './coverage.ts';
 import { calculateFixedRate, findShortestSufficientTimeout } from './fixed-rate.ts';
 import type { LinkModel } from './link-model.ts';

@@ -2,7 +2,7 @@
  * Describes how a sender's pause can end, once it has covered a *slot*: a time at which a heartbeat is due.
  */
 import type { Ms } from '../../../base/model/cluster.ts';
-import type { FaultTime } from '../fault-schedules.ts';
+import type { FaultTime } from '../conclusions/fault-schedules.ts';
 import { convolveDelayLaws, type DelayLaw } from './delay-law.ts';
 
 /** The ways in which a pause that holds up a heartbeat can end, with their probabilities. */

@@ -12,9 +12,9 @@ import type { ConfidenceBounds, Interval } from '../../../base/stats/intervals.t
 import { pluralize } from '../../../base/util/text.ts';
 import { formatThreeDigits, HOUR } from '../../../base/util/units.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import { hasWrittenBudget, resolvePlannedBudget } from '../budget.ts';
 import { doesThresholdApplyToRow } from '../checks/checks.ts';
-import { estimateFalsePositiveRateForThreshold, estimateRatePerMs } from '../estimates.ts';
+import { hasWrittenBudget, resolvePlannedBudget } from '../totals/budget.ts';
+import { estimateFalsePositiveRateForThreshold, estimateRatePerMs } from '../totals/estimates.ts';
 import { isBudgetCountedFirst, prepareRateCalculation } from './coverage.ts';
 import { calculateFixedRate, calculateToleratedOutage, describeCalculatedPass } from './fixed-rate.ts';
 import { findExceededReach } from './link-model.ts';

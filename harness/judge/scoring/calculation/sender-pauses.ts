@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../../base/model/cluster.ts';
 import { getMeanTime } from '../../../base/model/scenario.ts';
-import { computeMeanFaultPeriod, type FaultTime } from '../fault-schedules.ts';
+import { computeMeanFaultPeriod, type FaultTime } from '../conclusions/fault-schedules.ts';
 import { convolveDelayLaws, type DelayLaw } from './delay-law.ts';
 
 export interface PauseSchedule {

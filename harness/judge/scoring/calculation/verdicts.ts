@@ -21,8 +21,8 @@ import {
   toRateScale,
 } from '../../../base/util/rate.ts';
 import { formatThreeDigits, HOUR } from '../../../base/util/units.ts';
-import { isFalsePositiveBudgetCheck } from '../budget.ts';
-import { formatLinkCount } from '../prose.ts';
+import { isFalsePositiveBudgetCheck } from '../totals/budget.ts';
+import { formatLinkCount } from '../totals/prose.ts';
 import { isHighestSearchedLoss } from './fixed-rate.ts';
 import { MAX_TIMEOUT_INTERVALS } from './link-model.ts';
 

@@ -5,7 +5,7 @@
 import type { Expectation, ScenarioChecks, Threshold } from '../../../base/model/checks.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
-import { requireMetric } from '../metrics.ts';
+import { requireMetric } from '../totals/metrics.ts';
 import type { FailedCheckCause, FailedCheckContext } from './context.ts';
 import {
   falsePositiveConcentrationCauses,

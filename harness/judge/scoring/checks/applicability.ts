@@ -7,7 +7,7 @@ import type { Threshold } from '../../../base/model/checks.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { PlannedTrials, TrialPlan } from '../../../base/model/trial-plan.ts';
 import { isJudgedOnAssumedCrashes } from '../assumed-crashes/scenarios.ts';
-import { requireMetric } from '../metrics.ts';
+import { requireMetric } from '../totals/metrics.ts';
 import { doesThresholdApplyToRow, explainInapplicableSubject } from './checks.ts';
 import { sampleTrialPlans } from './planned-sample.ts';
 

@@ -18,7 +18,7 @@ import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { shouldObserverDetectCrash } from '../programs/watchers.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
-import { findBackoffSpans } from '../truth.ts';
+import { findBackoffSpans } from '../trial/truth.ts';
 import { findMinoritySpans } from './chaos-majority.ts';
 import { formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 

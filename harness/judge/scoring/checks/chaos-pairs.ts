@@ -3,7 +3,7 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import type { ObserverPeerPair } from '../pairs.ts';
+import type { ObserverPeerPair } from '../trial/pairs.ts';
 
 export interface JudgedPair extends ObserverPeerPair {
   readonly opinion: OpinionTimeline;

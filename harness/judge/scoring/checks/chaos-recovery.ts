@@ -18,7 +18,7 @@ import { isLossExcused, listAllowedAbsences } from '../programs/excused-losses.t
 import { lacksLoggedTrust } from '../programs/logged-trust.ts';
 import { findSilencing } from '../programs/silences.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
-import { findBackoffSpans } from '../truth.ts';
+import { findBackoffSpans } from '../trial/truth.ts';
 import { formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 
 /** Checks that every live peer is trusted from `bound` after the last fault until the trial ends. */

@@ -18,8 +18,8 @@ import {
 } from '../../../dev/testing/literal-trials.ts';
 import { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
-import { buildObserverPeerPairs } from '../pairs.ts';
 import { judgeRule } from '../rules/index.ts';
+import { buildObserverPeerPairs } from '../trial/pairs.ts';
 
 // The warm-up ends at 1000 ms, and the trial at 3000 ms.
 const BOUNDS = { detection: 500, recovery: 400 };

@@ -9,7 +9,7 @@ import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatPercent } from '../../../base/util/units.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import type { TraceReplayMeasurements } from '../metric.ts';
+import type { TraceReplayMeasurements } from '../totals/metric.ts';
 import type { PredeterminedVerdict } from './verdict.ts';
 
 const FALSE_POSITIVE_LIMITS = /^false_positive(?:s|_rate)/;

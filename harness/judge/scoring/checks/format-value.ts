@@ -4,7 +4,7 @@ import type { ThresholdCondition } from '../../../base/model/checks.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { convertHourlyRate, formatRate, RATE_UNITS, toRateScale } from '../../../base/util/rate.ts';
 import { formatPercentWithNines, formatThreeDigits, HOUR } from '../../../base/util/units.ts';
-import { formatLinkCount } from '../prose.ts';
+import { formatLinkCount } from '../totals/prose.ts';
 
 /** Formats a value with as many digits as it takes to tell it from the limit. */
 export function formatValueNearLimit(value: number, limit: ThresholdCondition): string {

@@ -4,8 +4,8 @@
  */
 import type { Threshold } from '../../../base/model/checks.ts';
 import { formatThreeDigits } from '../../../base/util/units.ts';
-import type { ClusterEvidence } from '../cluster.ts';
-import { requireMetric } from '../metrics.ts';
+import type { ClusterEvidence } from '../totals/cluster.ts';
+import { requireMetric } from '../totals/metrics.ts';
 import { meetsLimit } from './verdict.ts';
 
 const METRICS_OVER_ALL_PAIRS = /^(?:false_positive|query_accuracy|disagreement)/;

@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { isFalsePositiveCheck } from '../budget.ts';
+import { isFalsePositiveCheck } from '../totals/budget.ts';
 
 export const RECORDING_REPEATED_WARNING = 'recording-repeated';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { buildTestScenario } from '../../../dev/testing/scenarios.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
-import { thresholdMetrics } from '../metrics.ts';
+import { thresholdMetrics } from '../totals/metrics.ts';
 import { isLimitParseError, parseLimitExpression } from './limit-expression.ts';
 import { type AllowedTagValues, readThresholds } from './thresholds.ts';
 

@@ -5,7 +5,7 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import type { ValidationProblem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
-import { metricAliases, requireMetric, thresholdMetrics } from '../metrics.ts';
+import { metricAliases, requireMetric, thresholdMetrics } from '../totals/metrics.ts';
 import { formatAggregate, isLimitParseError, parseLimitExpression } from './limit-expression.ts';
 
 export const checkLevelSchema = z

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { buildTestClusterSystem, buildTestConnectionSystem } from '../../../dev/testing/literal-patterns.ts';
-import type { ClusterEvidence } from '../cluster.ts';
+import type { ClusterEvidence } from '../totals/cluster.ts';
 import { evaluateThresholds, explainUnmeasuredThreshold } from './checks.ts';
 import { readThresholds } from './thresholds.ts';
 

@@ -9,7 +9,6 @@ import { sumBy, unique } from '../../../base/stats/arrays.ts';
 import { computeHourlyRate } from '../../../base/stats/mistakes.ts';
 import { formatRate, formatRateScope, type RateScale } from '../../../base/util/rate.ts';
 import { formatList, formatTruncatedList } from '../../../base/util/text.ts';
-import { resolvePlannedBudget } from '../budget.ts';
 import {
   listCandidatesNeedingCountForBudget,
   prepareRateCalculation,
@@ -17,8 +16,9 @@ import {
 } from '../calculation/coverage.ts';
 import { findExceededReach } from '../calculation/link-model.ts';
 import { describeReach } from '../calculation/verdicts.ts';
-import { formatLinkTime } from '../prose.ts';
-import { resolveRateUnit } from '../rate-unit.ts';
+import { resolvePlannedBudget } from '../totals/budget.ts';
+import { formatLinkTime } from '../totals/prose.ts';
+import { resolveRateUnit } from '../totals/rate-unit.ts';
 import { estimatePlannedSampleSize } from './planned-sample.ts';
 
 const BUDGET_CONFIDENCE = 0.95;

@@ -5,7 +5,7 @@ import { Rng } from '../../../base/stats/random.ts';
 import { estimateRateFromBlocks } from '../../../base/stats/rates.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { parseTarget } from '../../tuning/targets.ts';
-import { estimateHourlyRateFromCount } from '../estimates.ts';
+import { estimateHourlyRateFromCount } from '../totals/estimates.ts';
 import { judgeThreshold } from './verdict.ts';
 
 type Counted = Parameters<typeof estimateHourlyRateFromCount>[0];

@@ -4,7 +4,7 @@ import { estimateRateFromBlocks } from '../../../base/stats/rates.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { fc, prop } from '../../../dev/testing/scenarios.ts';
 import { parseTarget } from '../../tuning/targets.ts';
-import { estimateHourlyRateFromCount } from '../estimates.ts';
+import { estimateHourlyRateFromCount } from '../totals/estimates.ts';
 import { readThresholds } from './thresholds.ts';
 import { judgeThreshold, type ThresholdEstimate } from './verdict.ts';
 

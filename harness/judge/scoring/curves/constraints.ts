@@ -2,10 +2,10 @@
 
 import { type FitConstraint, findFittedSetting } from '../../../base/fit.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
-import { resolveFalsePositiveBudget } from '../budget.ts';
-import { meetsBudget } from '../choice.ts';
-import { isLinkGroupOverLimit } from '../link-groups.ts';
-import type { ConfigurationSummary, ScenarioGroup } from '../summary.ts';
+import { meetsBudget } from '../conclusions/choice.ts';
+import { resolveFalsePositiveBudget } from '../totals/budget.ts';
+import { isLinkGroupOverLimit } from '../totals/link-groups.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../totals/summary.ts';
 import { isSameStep } from './points.ts';
 import { listCurvesAtBudget, type PooledCurve, type PooledCurvePoint } from './pool.ts';
 

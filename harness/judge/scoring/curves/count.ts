@@ -1,6 +1,6 @@
 /**
  * Scores one replay for all margins of a trade-off curve at once. A margin is the value that lengthens the
- * timeout. The scoring follows `scoring/observation.ts`, except that a paused observer detects at its
+ * timeout. The scoring follows `scoring/trial/observation.ts`, except that a paused observer detects at its
  * deadline. `curves.test.ts` checks it against plain runs.
  */
 import type { Ms } from '../../../base/model/cluster.ts';

@@ -14,8 +14,6 @@ import { derivePeriodicCheckPhase } from '../../candidates/drawn-context.ts';
 import { RECORDED_GAPS } from '../../candidates/longer-gaps.ts';
 import { drawTrialCrashTimes, placeCrashesInLife } from '../assumed-crashes/draw.ts';
 import { addCrashesToRange } from '../assumed-crashes/ranges.ts';
-import { resolvePlannedBudget } from '../budget.ts';
-import { indexLinkGroups } from '../link-groups.ts';
 import type * as closeCalls from '../margins/close-calls.ts';
 import { HeartbeatSlidingWindow } from '../margins/heartbeats.ts';
 import type { HeartbeatRange } from '../margins/recording.ts';
@@ -24,8 +22,10 @@ import {
   listReplayableLives,
   splitSpansIntoTimeBlocks,
 } from '../margins/trial-ranges.ts';
-import type { ObserverPeerPair } from '../pairs.ts';
-import type { TrialScoringScope } from '../scope.ts';
+import { resolvePlannedBudget } from '../totals/budget.ts';
+import { indexLinkGroups } from '../totals/link-groups.ts';
+import type { ObserverPeerPair } from '../trial/pairs.ts';
+import type { TrialScoringScope } from '../trial/scope.ts';
 import { MarginCurveAccumulator } from './count.ts';
 import { type CurvePlan, type MeasurableCurvePlan, planCurves } from './plan.ts';
 import { summarizeCurve } from './points.ts';

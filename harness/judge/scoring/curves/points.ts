@@ -4,10 +4,10 @@ import type { MarginCurvePoint, MeasuredMarginCurve, WorstLinkGroup } from '../.
 import { sum } from '../../../base/stats/arrays.ts';
 import { HOUR, roundToMicroseconds } from '../../../base/util/units.ts';
 import { formatDetectorParamValues } from '../../candidates/param-values.ts';
-import { estimateFalsePositiveRate, estimateRatePerMs, type RateEvidence } from '../estimates.ts';
-import { findWorstLinkGroup } from '../link-groups.ts';
 import { toRateEvidence } from '../margins/score.ts';
 import { BLOCKS_PER_SCENARIO } from '../margins/trial-ranges.ts';
+import { estimateFalsePositiveRate, estimateRatePerMs, type RateEvidence } from '../totals/estimates.ts';
+import { findWorstLinkGroup } from '../totals/link-groups.ts';
 import type { MeasurableCurvePlan } from './plan.ts';
 import type { CurveRequest } from './request.ts';
 import type { CurveTally } from './sums.ts';

@@ -12,9 +12,9 @@ import type { Estimate } from '../../../base/stats/intervals.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { computeHourlyRate } from '../../../base/stats/mistakes.ts';
 import { poolFalsePositiveRates } from '../aggregation/pooled-rate.ts';
-import { resolveFalsePositiveBudget } from '../budget.ts';
-import { isLinkGroupOverLimit } from '../link-groups.ts';
-import type { ConfigurationSummary, ScenarioGroup } from '../summary.ts';
+import { resolveFalsePositiveBudget } from '../totals/budget.ts';
+import { isLinkGroupOverLimit } from '../totals/link-groups.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../totals/summary.ts';
 
 /** A detector's trade-off between detection time and false positives, over all scenarios of a group. */
 export interface PooledCurve {

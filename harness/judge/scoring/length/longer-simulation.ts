@@ -7,8 +7,8 @@
 import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import { meetsBudget } from '../choice.ts';
-import { type ConfigurationSummary, getRowChecks } from '../summary.ts';
+import { meetsBudget } from '../conclusions/choice.ts';
+import { type ConfigurationSummary, getRowChecks } from '../totals/summary.ts';
 import {
   estimateTimeToDecide,
   findLongestSuggestedRun,

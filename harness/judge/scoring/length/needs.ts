@@ -7,8 +7,8 @@ import type { Threshold } from '../../../base/model/checks.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { MIN_BOOTSTRAP_SAMPLE_SIZE } from '../../../base/stats/intervals.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import type { PlannedSampleSizes } from '../metric.ts';
-import { requireMetric } from '../metrics.ts';
+import type { PlannedSampleSizes } from '../totals/metric.ts';
+import { requireMetric } from '../totals/metrics.ts';
 
 export type Sample = Partial<PlannedSampleSizes>;
 

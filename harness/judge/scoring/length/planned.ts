@@ -4,11 +4,11 @@ import type { Threshold } from '../../../base/model/checks.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import { findMax, findMin, sumBy } from '../../../base/stats/arrays.ts';
 import { isJudgedOnAssumedCrashes, limitsBothKindsOfCrash } from '../assumed-crashes/scenarios.ts';
-import { resolvePlannedBudget } from '../budget.ts';
 import { isBudgetDecidedByCalculation, isThresholdDecidedByCalculation } from '../calculation/coverage.ts';
 import { estimatePlannedSampleSize } from '../checks/planned-sample.ts';
-import { groupLinksByFaults } from '../link-groups.ts';
-import type { PlannedSampleSizes } from '../metric.ts';
+import { resolvePlannedBudget } from '../totals/budget.ts';
+import { groupLinksByFaults } from '../totals/link-groups.ts';
+import type { PlannedSampleSizes } from '../totals/metric.ts';
 import { computeLengthFactor, findRateNeed, findThresholdNeed } from './needs.ts';
 
 export function computeBudgetFactor(members: readonly PlannedScenario[]): number {

@@ -7,8 +7,8 @@ import type { ScenarioResult } from '../../../base/result.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { poolFalsePositiveRates } from '../aggregation/pooled-rate.ts';
-import { findConfigurationBudget } from '../budget.ts';
-import { type ConfigurationSummary, getRowChecks, type RowInScenario } from '../summary.ts';
+import { findConfigurationBudget } from '../totals/budget.ts';
+import { type ConfigurationSummary, getRowChecks, type RowInScenario } from '../totals/summary.ts';
 import { COMPARISON_NEED, computeLengthFactor, findRateNeed, NEEDED_FALSE_POSITIVES } from './needs.ts';
 
 /**

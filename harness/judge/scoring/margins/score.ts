@@ -1,5 +1,5 @@
 /**
- * Scores one setting on the close calls of a replay. It follows `scoring/observation.ts`, to which
+ * Scores one setting on the close calls of a replay. It follows `scoring/trial/observation.ts`, to which
  * `run/fit/record.test.ts` holds it.
  */
 
@@ -9,8 +9,8 @@ import { partitionPoint, sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { TIME_EPSILON_MS } from '../../../trace/timeline.ts';
 import { poolFalsePositiveRates } from '../aggregation/pooled-rate.ts';
-import { estimateFalsePositiveRate, type RateEvidence } from '../estimates.ts';
-import { attributeSuspicion } from '../observation.ts';
+import { estimateFalsePositiveRate, type RateEvidence } from '../totals/estimates.ts';
+import { attributeSuspicion } from '../trial/observation.ts';
 import { type CloseCallHeartbeat, computeScaledDeadline, type TimeoutRule } from './close-calls.ts';
 import type { HeartbeatRange, TuningRecording, TuningScenario } from './recording.ts';
 

@@ -8,8 +8,8 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 import { splitOnce } from '../../candidates/fresh.ts';
 import type { IncarnationHeartbeats } from '../../candidates/replay.ts';
 import { getDetectionCeiling } from '../../candidates/timeout.ts';
-import { findDetectionHorizon, type PairScoringContext } from '../observation.ts';
-import type { ObserverPeerPair } from '../pairs.ts';
+import { findDetectionHorizon, type PairScoringContext } from '../trial/observation.ts';
+import type { ObserverPeerPair } from '../trial/pairs.ts';
 import { type ReplayableSenderLife, viewAsReplayableLife } from './heartbeats.ts';
 import type { ObservedSpan, TuningCrash } from './recording.ts';
 

@@ -12,7 +12,7 @@ import {
   N2_TO_OBSERVER_LINK,
 } from '../../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { buildObserverPeerPairs } from '../pairs.ts';
+import { buildObserverPeerPairs } from '../trial/pairs.ts';
 import { LatenessTally } from './lateness.ts';
 import { measureSuspicionLateness, OverheadTally, scenarioMetrics } from './overhead.ts';
 

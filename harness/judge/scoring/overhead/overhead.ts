@@ -18,8 +18,8 @@ import {
   totalSpanDuration,
 } from '../../../trace/timeline.ts';
 import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
-import type { ObserverPeerPair } from '../pairs.ts';
-import { getActualScoredSpans, getPlannedScoredSpans } from '../truth.ts';
+import type { ObserverPeerPair } from '../trial/pairs.ts';
+import { getActualScoredSpans, getPlannedScoredSpans } from '../trial/truth.ts';
 import { LatenessTally } from './lateness.ts';
 import {
   addProcessUsage,

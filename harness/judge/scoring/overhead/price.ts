@@ -7,9 +7,9 @@ import type { Traffic } from '../../../base/result/row.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 import { unique } from '../../../base/stats/arrays.ts';
 import { computeWireCost, type WireTransport } from '../../../base/wire.ts';
-import { poolTraffic } from '../figures.ts';
-import { getRowExchange } from '../row-pattern.ts';
-import type { ConfigurationSummary, RowInScenario } from '../summary.ts';
+import { poolTraffic } from '../totals/figures.ts';
+import { getRowExchange } from '../totals/row-pattern.ts';
+import type { ConfigurationSummary, RowInScenario } from '../totals/summary.ts';
 
 /** What a price counts: the packets of a transport, or the `measured` packets of a real system. */
 export type PriceBasis = WireTransport | 'measured';

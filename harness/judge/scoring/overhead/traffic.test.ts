@@ -5,8 +5,8 @@ import {
   N1_TO_OBSERVER_LINK,
   N2_TO_OBSERVER_LINK,
 } from '../../../dev/testing/literal-trials.ts';
-import type { ClusterEvidence } from '../cluster.ts';
-import { poolTraffic } from '../figures.ts';
+import type { ClusterEvidence } from '../totals/cluster.ts';
+import { poolTraffic } from '../totals/figures.ts';
 import {
   computeTrafficPerNode,
   computeTrafficRates,

@@ -17,12 +17,12 @@ import { formatTrialName } from '../../../base/trial-number.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { getNodeRole } from '../../../base/watching.ts';
 import type { ConnectionDrop, RecordedTrial } from '../../../trace/trace.ts';
-import { isFalsePositiveCheck } from '../budget.ts';
-import { listCountedFalsePositives } from '../counted-false-positives.ts';
-import { scoreObservation } from '../observation.ts';
-import type { TrialPairOpinions } from '../pairs.ts';
-import { buildScoringScope } from '../scope.ts';
-import { getPhaseSpans, getPlannedScoredSpans } from '../truth.ts';
+import { isFalsePositiveCheck } from '../totals/budget.ts';
+import { listCountedFalsePositives } from '../trial/counted-false-positives.ts';
+import { scoreObservation } from '../trial/observation.ts';
+import type { TrialPairOpinions } from '../trial/pairs.ts';
+import { buildScoringScope } from '../trial/scope.ts';
+import { getPhaseSpans, getPlannedScoredSpans } from '../trial/truth.ts';
 import { formatTrialTime } from './trial-wording.ts';
 
 /**

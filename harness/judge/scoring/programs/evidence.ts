@@ -5,8 +5,8 @@ import type { TrialWriteLoss } from '../../../base/result/write-loss.ts';
 import { findMax, findMin, sum } from '../../../base/stats/arrays.ts';
 import { mergeSpans, type OpinionTimeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { type PairScoringContext, scoreObservation } from '../observation.ts';
-import type { ObserverPeerPair } from '../pairs.ts';
+import { type PairScoringContext, scoreObservation } from '../trial/observation.ts';
+import type { ObserverPeerPair } from '../trial/pairs.ts';
 import { extractTrialFailovers, findFirstDetectionTime } from './failovers.ts';
 import {
   collectLeadershipEvidence,

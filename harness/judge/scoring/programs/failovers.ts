@@ -30,7 +30,7 @@ import {
 } from '../../../base/stats/survival.ts';
 import type { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { ActualFaultTiming, ClientWriteSummary, RecordedTrial } from '../../../trace/trace.ts';
-import { findNodeRestartSpans } from '../truth.ts';
+import { findNodeRestartSpans } from '../trial/truth.ts';
 import { computeOutagePerFault, type FaultTiming, findFaultsDuringOutage } from './write-downtime.ts';
 
 /** A group of faults that began within one heartbeat interval, and that count as a single fault. */

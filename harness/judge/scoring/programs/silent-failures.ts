@@ -7,7 +7,7 @@ import type { PerTrialValues, Row } from '../../../base/result/row.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { mergeDetectionTimes } from '../../../base/stats/survival.ts';
-import { computeDetectionFigures, type SilentFailures } from '../partition-detection.ts';
+import { computeDetectionFigures, type SilentFailures } from '../totals/partition-detection.ts';
 
 /** Returns a row whose figures, detection times and per-trial values describe its silent failures. */
 export function timeBySilentFailures(row: Row, scenario: ScenarioResult): Row {

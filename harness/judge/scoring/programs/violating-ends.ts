@@ -6,9 +6,9 @@ import { getSubjectTraits } from '../../../base/subject.ts';
 import { formatTrialName } from '../../../base/trial-number.ts';
 import { CONNECTION_ROLES } from '../../../base/watching.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { isFalsePositiveCheck } from '../budget.ts';
 import { judgeExpectation } from '../checks/judge-expectation.ts';
-import type { TrialPairOpinions } from '../pairs.ts';
+import { isFalsePositiveCheck } from '../totals/budget.ts';
+import type { TrialPairOpinions } from '../trial/pairs.ts';
 import { isCandidateInTrial } from '../trial.ts';
 import { describeFalsePositive, findFirstFalsePositive } from './drops.ts';
 

@@ -14,12 +14,12 @@ import {
 import type { NodeIncarnation, OpinionChange, RealSystemRecord } from '../../../trace/trace.ts';
 import { buildOpinionTimeline } from '../../candidates/opinions.ts';
 import { evaluateThresholds } from '../checks/checks.ts';
-import { collectClusterEvidence } from '../cluster.ts';
-import { estimateUnobservedCrashes, sumSuspicionCounts } from '../estimates.ts';
-import { scoreObservation } from '../observation.ts';
-import { buildObserverPeerPairs } from '../pairs.ts';
-import { buildScoringScope, sumPairScores } from '../scope.ts';
-import { getPlannedScoredSpans } from '../truth.ts';
+import { collectClusterEvidence } from '../totals/cluster.ts';
+import { estimateUnobservedCrashes, sumSuspicionCounts } from '../totals/estimates.ts';
+import { scoreObservation } from '../trial/observation.ts';
+import { buildObserverPeerPairs } from '../trial/pairs.ts';
+import { buildScoringScope, sumPairScores } from '../trial/scope.ts';
+import { getPlannedScoredSpans } from '../trial/truth.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
 const SCORED: Ms = 2000;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
-import { countLostWritesForThreshold } from '../estimates.ts';
+import { countLostWritesForThreshold } from '../totals/estimates.ts';
 import { sumWriteCounts, type WriteCounts } from './write-counts.ts';
 
 const intact = { confirmed: 100, lost: 0 };

@@ -4,7 +4,7 @@
  */
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
-import { metricAliases } from '../../scoring/metrics.ts';
+import { metricAliases } from '../../scoring/totals/metrics.ts';
 
 export function backfillCheckFields(scenario: ScenarioResult): ScenarioResult {
   const checks = scenario.checks.map((check): CheckResult => {

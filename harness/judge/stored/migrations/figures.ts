@@ -3,7 +3,7 @@
 import type { Row } from '../../../base/result/row.ts';
 import type { Result } from '../../../base/result.ts';
 import { attachPooledFigures } from '../../scoring/aggregation/pool.ts';
-import { extractFiguresFromMetrics } from '../../scoring/row.ts';
+import { extractFiguresFromMetrics } from '../../scoring/totals/row.ts';
 
 type Scores = Pick<Result, 'scenarios' | 'pooled'>;
 

@@ -2,7 +2,7 @@
 import type { Finding, LiveRepeatFigures } from '../../../base/result/findings.ts';
 import type { Row } from '../../../base/result/row.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
-import { poolFigures } from '../../scoring/figures.ts';
+import { poolFigures } from '../../scoring/totals/figures.ts';
 
 /** The only budget of 0.3, in false positives per link-hour. */
 const FIRST_BUDGET_PER_HOUR = 1;

@@ -8,7 +8,7 @@ import { SAMPLE_RUN_RESULT } from '../../../dev/testing/results.ts';
 import { run } from '../../../index.ts';
 import { findChangedScenarioFields } from '../../compare/pairs.ts';
 import { poolCurves } from '../../scoring/curves/pool.ts';
-import { groupScenarios } from '../../scoring/summary.ts';
+import { groupScenarios } from '../../scoring/totals/summary.ts';
 import { canMigrate, migrate } from './index.ts';
 
 const withoutRevision = (key, value) => (key === 'revision' ? undefined : value);

@@ -3,8 +3,8 @@
 import type { Row } from '../../../base/result/row.ts';
 import type { Result, ResultWarning, ScenarioResult } from '../../../base/result.ts';
 import { type CrashDetectionStats, CrashDetectionTally } from '../../scoring/aggregation/events.ts';
-import { decodeObservedCrashes } from '../../scoring/paired-crashes.ts';
-import { addFiguresToRow } from '../../scoring/row.ts';
+import { decodeObservedCrashes } from '../../scoring/totals/paired-crashes.ts';
+import { addFiguresToRow } from '../../scoring/totals/row.ts';
 import { recomputePooledRows } from './figures.ts';
 import type { Result7 } from './result-7.ts';
 

@@ -5,7 +5,6 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import type { LongerGaps } from '../../candidates/longer-gaps.ts';
-import { CLIFF_TIMEOUT_SHIFT_FRACTION, MIN_CLIFF_FACTOR } from '../../scoring/false-positive-cliff.ts';
 import { countTuningCrashes, listVariants, type TuningRecording } from '../../scoring/margins/recording.ts';
 import {
   computeScoreMean,
@@ -15,6 +14,7 @@ import {
   isRateBelow,
   type SettingScore,
 } from '../../scoring/margins/score.ts';
+import { CLIFF_TIMEOUT_SHIFT_FRACTION, MIN_CLIFF_FACTOR } from '../../scoring/totals/false-positive-cliff.ts';
 import { type FitLimit, violatesLimit } from './limits.ts';
 
 export type SearchGoal = BudgetGoal | DetectionLimitGoal;

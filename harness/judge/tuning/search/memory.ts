@@ -2,7 +2,7 @@
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { DetectorParams } from '../../scoring/margins/ranges.ts';
-import { HEARTBEATS_UNTIL_SETTLED } from '../../scoring/settling.ts';
+import { HEARTBEATS_UNTIL_SETTLED } from '../../scoring/trial/settling.ts';
 
 /** A memory is rounded up to one of these lengths, so that settings can share their excerpts. */
 const MEMORY_HEARTBEATS = [32, 128, 384, HEARTBEATS_UNTIL_SETTLED];

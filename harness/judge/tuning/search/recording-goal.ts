@@ -2,7 +2,7 @@
 
 import { sum } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import { TIE_RATIO } from '../../scoring/choice.ts';
+import { TIE_RATIO } from '../../scoring/conclusions/choice.ts';
 import { type DetectorParams, type SettingCurve, toSingleSetting } from '../../scoring/margins/ranges.ts';
 import { countTuningCrashes, type TuningRecording } from '../../scoring/margins/recording.ts';
 import {

@@ -2,7 +2,6 @@
 import { linkName } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { defaultDetectorAllowance } from '../../scoring/allowance.ts';
 import { withAssumedCrashes } from '../../scoring/assumed-crashes/ranges.ts';
 import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../../scoring/margins/heartbeats.ts';
 import {
@@ -12,6 +11,7 @@ import {
   sumObservedTimeByBlock,
   type TuningRecording,
 } from '../../scoring/margins/recording.ts';
+import { defaultDetectorAllowance } from '../../scoring/trial/allowance.ts';
 import { type ReplayInput, splitLifeIntoSegments } from '../replay-input.ts';
 
 /** The number of chances that a replay has to give up early. A judgement call. */

@@ -9,7 +9,6 @@ import { formatMeasuredSeconds } from '../../../base/util/format-time.ts';
 import { formatPercent } from '../../../base/util/units.ts';
 import { EventDetectionTally } from '../../../judge/scoring/aggregation/events.ts';
 import { judgeThreshold, type ThresholdVerdict } from '../../../judge/scoring/checks/verdict.ts';
-import { estimateQuantileForThreshold } from '../../../judge/scoring/estimates.ts';
 import { computeMedianOutage } from '../../../judge/scoring/programs/failovers.ts';
 import {
   computeOutagePerFault,
@@ -17,6 +16,7 @@ import {
   findLongestWriteGap,
   groupWriteGapsByFault,
 } from '../../../judge/scoring/programs/write-downtime.ts';
+import { estimateQuantileForThreshold } from '../../../judge/scoring/totals/estimates.ts';
 import { type JournalReader, RECORD_KIND } from '../../../trace/journal.ts';
 import { STUCK_WRITE_THRESHOLD_MS, summarizeClientWrites } from '../../../trace/programs/writes.ts';
 import { type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';

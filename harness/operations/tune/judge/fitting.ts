@@ -20,7 +20,7 @@ import {
   areValuesRecommendable,
   listTunableSettings,
 } from '../../../catalogue/systems/model/suggested-values.ts';
-import type { TraceReplayMeasurements } from '../../../judge/scoring/metric.ts';
+import type { TraceReplayMeasurements } from '../../../judge/scoring/totals/metric.ts';
 import type { Recording } from '../../../judge/tuning/recording.ts';
 import type { SystemRecommendationResult } from '../../../judge/tuning/result.ts';
 import { getLeaseHolderModel } from '../../../judge/tuning/system-replay.ts';

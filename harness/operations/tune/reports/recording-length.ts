@@ -12,7 +12,7 @@ import { flatlineCommandPrefix, OPEN_PORT_WARNING } from '../../../base/util/hos
 import { formatRate, type RateUnit } from '../../../base/util/rate.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { DAY, HOUR } from '../../../base/util/units.ts';
-import type { TraceReplayMeasurements } from '../../../judge/scoring/metric.ts';
+import type { TraceReplayMeasurements } from '../../../judge/scoring/totals/metric.ts';
 import type { SettingsAnalysisResult, SystemRecommendationResult } from '../../../judge/tuning/result.ts';
 
 /** The longest trace that a report suggests recording. A judgement call. */

@@ -16,7 +16,7 @@ import type { FaultEffect } from '../../../base/model/fault.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
-import { sumSuspicionCounts } from '../../../judge/scoring/estimates.ts';
+import { sumSuspicionCounts } from '../../../judge/scoring/totals/estimates.ts';
 import { TrialScorer } from '../../../judge/scoring/trial.ts';
 import type { LinkDetection, RecordedTrial } from '../../../trace/trace.ts';
 import type { FailingVariantSearch, TrialSimulator } from '../../cluster/trials.ts';

@@ -6,13 +6,13 @@
 import type { Traffic } from '../../../../harness/base/result/row.ts';
 import { sum } from '../../../../harness/base/stats/arrays.ts';
 import { APPLICATION_MESSAGE_KIND } from '../../../../harness/catalogue/patterns/define.ts';
-import { poolFigures } from '../../../../harness/judge/scoring/figures.ts';
 import { priceConfiguration } from '../../../../harness/judge/scoring/overhead/price.ts';
+import { poolFigures } from '../../../../harness/judge/scoring/totals/figures.ts';
 import {
   getRowHeartbeatInterval,
   getRowPatternLabel,
-} from '../../../../harness/judge/scoring/row-pattern.ts';
-import type { RowInScenario, ScenarioGroup } from '../../../../harness/judge/scoring/summary.ts';
+} from '../../../../harness/judge/scoring/totals/row-pattern.ts';
+import type { RowInScenario, ScenarioGroup } from '../../../../harness/judge/scoring/totals/summary.ts';
 import { describeTopologyChange } from '../../../heartbeat-setup.ts';
 import {
   formatByteRate,

@@ -5,9 +5,9 @@ import { isChaosRule, type LeadershipRule } from '../../../../base/model/rules.t
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import type { LeadsGroup } from '../../../../catalogue/systems/run/shared/leadership-scope.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
-import { FALLBACK_LIMIT_MS } from '../../allowance.ts';
 import type { RuleDefinition, RulePlan, RuleSubject } from '../../rules/definition.ts';
 import { combineParts, notJudged, type RuleOutcome } from '../../rules/outcome.ts';
+import { FALLBACK_LIMIT_MS } from '../../trial/allowance.ts';
 import { formatTrialTime } from '../trial-wording.ts';
 import { addKeyToSymptom, appendKey, type KeyLog, splitByKey } from './keys.ts';
 

@@ -3,7 +3,7 @@ import { getCrashedNode, getStalledNode, targetsLinks, targetsNode } from '../..
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { FaultEffect } from '../../../../base/model/fault.ts';
 import type { LeadershipEvent, LeadershipLog, RecordedTrial } from '../../../../trace/trace.ts';
-import { getSystemAllowance } from '../../allowance.ts';
+import { getSystemAllowance } from '../../trial/allowance.ts';
 import { listDisturbances } from './majority.ts';
 import { disturbsStoreAccess, getStores } from './store-access.ts';
 import { findOwnTerms } from './terms.ts';

@@ -6,7 +6,7 @@ import { roundToMicroseconds } from '../../../../base/util/units.ts';
 import { isLogUnmatched } from '../../../../trace/programs/judged-pairs.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
-import { getActualScoredSpans } from '../../truth.ts';
+import { getActualScoredSpans } from '../../trial/truth.ts';
 import { listLeaderChanges } from './elections.ts';
 import { findElectorateSpans, findLeaderlessSpans } from './electorate.ts';
 import { type KeyLog, splitByKey } from './keys.ts';

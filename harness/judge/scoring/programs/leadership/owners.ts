@@ -11,7 +11,7 @@ import { sumBy } from '../../../../base/stats/arrays.ts';
 import { isInVirtualTime } from '../../../../base/subject.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../../trace/timeline.ts';
 import type { ActualFaultTiming, LeadershipLog, RecordedTrial } from '../../../../trace/trace.ts';
-import { getSystemAllowance } from '../../allowance.ts';
+import { getSystemAllowance } from '../../trial/allowance.ts';
 import { listDisturbances } from './majority.ts';
 import { disturbsStoreAccess, getStores } from './store-access.ts';
 import { findOverlaps, findOwnTerms, type LeaderTerm } from './terms.ts';

@@ -15,9 +15,9 @@ import {
 } from '../../../../dev/testing/literal-trials.ts';
 import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../../trace/trace.ts';
 import { buildOpinionTimeline } from '../../../candidates/opinions.ts';
-import { buildObserverPeerPairs } from '../../pairs.ts';
 import { judgeRule } from '../../rules/index.ts';
 import type { RuleOutcome } from '../../rules/outcome.ts';
+import { buildObserverPeerPairs } from '../../trial/pairs.ts';
 
 // The warm-up ends at 1000 ms.
 const END_MS = 3000;

@@ -5,7 +5,7 @@ import { planFirstTestTrial, planTestTrials, scenarioArbitrary } from '../../../
 import { replayCandidateOpinions, simulateTestTrial } from '../../../../dev/testing/simulated.ts';
 import { collectDeliveryChecks } from '../../../../dev/testing/trials.ts';
 import { computeTrafficRates, TrafficTally } from '../../../../judge/scoring/overhead/traffic.ts';
-import { buildPairGroundTruth } from '../../../../judge/scoring/truth.ts';
+import { buildPairGroundTruth } from '../../../../judge/scoring/trial/truth.ts';
 import { packTrials, unpackTrials } from '../../../../trace/packed-trials.ts';
 import { SIMULATOR_ENGINE_INFO } from '../trial.ts';
 
