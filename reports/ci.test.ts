@@ -14,7 +14,7 @@ import {
   SAMPLE_RESULT_WITH_CHECKS,
   SAMPLE_RUN_RESULT,
 } from '../harness/dev/testing/results.ts';
-import { listCheckEvidence, listReportedChecks } from './checks.ts';
+import { listCheckEvidence, listReportedChecks } from './checks/index.ts';
 import { runEventSchema } from './jsonl.ts';
 import { buildRunReport } from './sections/run.ts';
 

@@ -12,10 +12,10 @@ export const builtInReporters = {
   terminal: lazy(() => import('./terminal.ts')),
   json: lazy(() => import('./json.ts')),
   html: lazy(() => import('./html/index.ts')),
-  csv: lazy(() => import('./csv.ts')),
+  csv: lazy(() => import('./csv/index.ts')),
   markdown: lazy(() => import('./markdown.ts')),
   junit: lazy(() => import('./junit.ts')),
-  github: lazy(() => import('./github.ts')),
+  github: lazy(() => import('./github/index.ts')),
   jsonl: lazy(() => import('./jsonl.ts')),
 } as const;
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result } from '../harness/base/result.ts';
-import { listReportedChecks, type ReportedCheck, toDisplayedVerdict } from './checks.ts';
+import { listReportedChecks, type ReportedCheck, toDisplayedVerdict } from './checks/index.ts';
 import { defineReporter } from './define.ts';
 import type { DisplayedVerdict } from './model.ts';
 

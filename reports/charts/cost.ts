@@ -6,8 +6,8 @@ import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
 import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/totals/row-pattern.ts';
-import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
-import { describePriceBases } from '../traffic-price.ts';
+import { formatValueWithUnit, toDisplayUnit } from '../wording/text.ts';
+import { describePriceBases } from '../wording/traffic-price.ts';
 import { createShortNameLookup } from './names.ts';
 import { DEFAULT_CHART_WIDTH_PX, listLogAxisTicks, themeColour, VEGA_THEME_CONFIG } from './theme.ts';
 

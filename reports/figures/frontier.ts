@@ -11,7 +11,7 @@ import {
   hasDetectionTimes,
 } from '../charts/tradeoff/data.ts';
 import { buildStandaloneFrontierChart, buildStandaloneTradeoffChart } from '../charts/tradeoff/sheet.ts';
-import { capitalizeFirstLetter } from '../text.ts';
+import { capitalizeFirstLetter } from '../wording/text.ts';
 
 /**
  * Builds the figure of detection time against traffic. Shows the best configuration per heartbeat interval if

@@ -11,7 +11,7 @@ import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
 import type { PerCandidateMetric } from '../../harness/judge/scoring/totals/metric.ts';
 import { perCandidateMetrics } from '../../harness/judge/scoring/totals/metrics.ts';
-import { capitalizeFirstLetter } from '../text.ts';
+import { capitalizeFirstLetter } from '../wording/text.ts';
 
 export interface FigureMetric {
   /**

@@ -7,8 +7,13 @@ import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { wrapText } from '../../harness/base/util/text.ts';
 import { formatThreeDigits, HOUR } from '../../harness/base/util/units.ts';
-import { type DisplayUnit, formatHeadingWithUnit, formatValueWithoutUnit, toDisplayUnit } from '../text.ts';
-import { CRASH_NOUN, formatFailureCount, nameTimedFailure } from '../timed-failure.ts';
+import {
+  type DisplayUnit,
+  formatHeadingWithUnit,
+  formatValueWithoutUnit,
+  toDisplayUnit,
+} from '../wording/text.ts';
+import { CRASH_NOUN, formatFailureCount, nameTimedFailure } from '../wording/timed-failure.ts';
 import { escapeLatex, findNonLatinCharacter } from './latex.ts';
 import type { FigureSize } from './list.ts';
 import {

@@ -8,8 +8,8 @@ import { noteCalculatedRatesInAxisTitle } from '../charts/tradeoff/calculated-li
 import { buildTradeoffData } from '../charts/tradeoff/data.ts';
 import type { TradeoffData, TradeoffPoint } from '../charts/tradeoff/model.ts';
 import { buildStandaloneTradeoffChart } from '../charts/tradeoff/sheet.ts';
-import { convertHourlyEstimate } from '../quantities.ts';
-import { formatHeadingWithUnit } from '../text.ts';
+import { convertHourlyEstimate } from '../wording/quantities.ts';
+import { formatHeadingWithUnit } from '../wording/text.ts';
 import { FALSE_POSITIVE_RATE_METRIC, type FigureMetric } from './measures.ts';
 import type { FigurePanelData, PlottedConfiguration } from './plots.ts';
 

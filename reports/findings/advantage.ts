@@ -21,12 +21,12 @@ import {
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/totals/detection-statistic.ts';
 import type { ConfigurationSummary } from '../../harness/judge/scoring/totals/summary.ts';
 import { getRowChecks, type RowInScenario } from '../../harness/judge/scoring/totals/summary.ts';
-import { formatCalculatedFalsePositives } from '../calculation.ts';
 import type { ReportLength } from '../model.ts';
-import { formatFalsePositiveRate, formatRoundedNumber } from '../quantities.ts';
-import { isAcceptable } from '../ranking.ts';
-import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
-import { nameTimedFailure } from '../timed-failure.ts';
+import { formatFalsePositiveRate, formatRoundedNumber } from '../wording/quantities.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../wording/text.ts';
+import { nameTimedFailure } from '../wording/timed-failure.ts';
+import { formatCalculatedFalsePositives } from './calculation.ts';
+import { isAcceptable } from './ranking.ts';
 import { findConfigurationName, listReasonPhrases } from './ruled-out.ts';
 import type { FindingGroup, ShortStatement } from './statement.ts';
 

@@ -3,7 +3,7 @@
 import type { Finding } from '../../harness/base/result/findings.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { benefitsFromMoreLinks } from '../../harness/judge/scoring/checks/more-links.ts';
-import { buildFailedCheck, type CheckFinding, formatEvidenceParagraph } from '../failed-check.ts';
+import { buildFailedCheck, type CheckFinding, formatEvidenceParagraph } from '../checks/failed-check.ts';
 import {
   describeLongerRun,
   formatSimulationTimeHint,

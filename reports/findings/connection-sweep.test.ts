@@ -8,9 +8,9 @@ import { SAMPLE_RESULT_WITH_CHECKS } from '../../harness/dev/testing/results.ts'
 import { deriveFindings } from '../../harness/judge/scoring/conclusions/findings.ts';
 import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import { buildTradeoffData } from '../charts/tradeoff/data.ts';
-import { describeFindings } from '../findings.ts';
 import { buildRunReport } from '../sections/run.ts';
 import { formatScenarioSetup } from '../sections/setup.ts';
+import { describeFindings } from './index.ts';
 
 const SAMPLE = SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!;
 

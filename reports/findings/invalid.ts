@@ -2,7 +2,7 @@
 
 import { listInvalidReasons } from '../../harness/base/result/outcome.ts';
 import type { Result } from '../../harness/base/result.ts';
-import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../wording/text.ts';
 import type { FindingStatement } from './statement.ts';
 
 /**

@@ -7,7 +7,7 @@ import type { Result } from '../../harness/base/result.ts';
 import { formatDuration, formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
 import { MORE_LINKS } from '../../harness/judge/scoring/checks/more-links.ts';
-import { estimateSimulationTime } from '../next-run.ts';
+import { estimateSimulationTime } from './next-run.ts';
 import type { ResultWithFindings } from './statement.ts';
 
 /**

@@ -3,7 +3,7 @@ import type { Result } from '../../harness/base/result.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
 import { deriveFindings } from '../../harness/judge/scoring/conclusions/findings.ts';
-import { describeFindings } from '../findings.ts';
+import { describeFindings } from './index.ts';
 
 /** A simulation of two links, in which only the faster of two timeouts has false positives. */
 function simulate(hours: number, falsePositives: number, budget = 1, interval = 100): Result {

@@ -11,11 +11,11 @@ import {
   planLongerSimulation,
 } from '../../harness/judge/scoring/length/longer-simulation.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/totals/budget.ts';
-import { findUnprovenOutcome } from '../fit-notes.ts';
-import { buildLongerRunCommand } from '../next-run.ts';
-import { formatRateWithConfidenceInterval } from '../quantities.ts';
-import { formatAbbreviatedList } from '../text.ts';
+import { formatRateWithConfidenceInterval } from '../wording/quantities.ts';
+import { formatAbbreviatedList } from '../wording/text.ts';
+import { findUnprovenOutcome } from './fit-notes.ts';
 import { formatSimulationTimeHint, suggestAutomaticLength } from './longer-run.ts';
+import { buildLongerRunCommand } from './next-run.ts';
 import type { FindingGroup, ResultWithFindings } from './statement.ts';
 
 export interface LongerRunAdvice {

@@ -2,8 +2,8 @@
 
 import type { RuledOutConfigurations } from '../../harness/base/result/findings.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
-import { formatNamesOrCount } from '../failed-check.ts';
-import { nameTimedFailure } from '../timed-failure.ts';
+import { formatNamesOrCount } from '../checks/failed-check.ts';
+import { nameTimedFailure } from '../wording/timed-failure.ts';
 import type { FindingGroup } from './statement.ts';
 
 interface Reason {

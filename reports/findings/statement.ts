@@ -3,8 +3,8 @@
 import type { Finding } from '../../harness/base/result/findings.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { formatGroupTitle, type ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
-import type { FailedCheck } from '../failed-check.ts';
-import { formatHeartbeatInterval } from '../quantities.ts';
+import type { FailedCheck } from '../checks/failed-check.ts';
+import { formatHeartbeatInterval } from '../wording/quantities.ts';
 
 export interface FindingStatement {
   /** The finding in one sentence. */

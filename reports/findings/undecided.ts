@@ -12,9 +12,9 @@ import {
   type ScenarioGroup,
 } from '../../harness/judge/scoring/totals/summary.ts';
 import { describeUndecidedSystems } from '../programs/undecided-systems.ts';
-import { formatFalsePositiveBudget } from '../quantities.ts';
-import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
-import { nameTimedFailure } from '../timed-failure.ts';
+import { formatFalsePositiveBudget } from '../wording/quantities.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../wording/text.ts';
+import { nameTimedFailure } from '../wording/timed-failure.ts';
 import { describeBudgetBreach } from './advantage.ts';
 import { formatSingleTraceHint } from './longer-run.ts';
 import { adviseLongerSimulation, planSimulationOfLabels } from './longer-simulation.ts';

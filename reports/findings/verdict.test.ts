@@ -8,8 +8,8 @@ import { deriveFindings } from '../../harness/judge/scoring/conclusions/findings
 import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import { decideExitCode } from '../../harness/run/exit-code.ts';
 import { buildTradeoffData } from '../charts/tradeoff/data.ts';
-import { describeFindings, formatRunHeadline } from '../findings.ts';
 import { buildRunReport } from '../sections/run.ts';
+import { describeFindings, formatRunHeadline } from './index.ts';
 
 const LONG_RUN = buildTimeoutRun({ times: [100] }, { times: [200] });
 const SCENARIO = LONG_RUN.scenarios[0]!;

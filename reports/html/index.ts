@@ -4,7 +4,7 @@ import type { Report } from '../model.ts';
 import { failuresCss } from '../programs/html/failures/style.ts';
 import { renderVerdictPage } from '../programs/html/verdicts/index.ts';
 import { verdictPageCss } from '../programs/html/verdicts/style.ts';
-import { isVerdictRun } from '../run-kind.ts';
+import { isVerdictRun } from '../sections/run-kind.ts';
 import { renderSectionsPage } from './blocks.ts';
 import { renderHtmlDocument } from './document.ts';
 import { buildBudgetVisibilityCss } from './run/budget.ts';

@@ -13,7 +13,7 @@ import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isLocalTimeText } from '../../harness/judge/explain/instant.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { formatModelHeartbeatsNotice } from '../../harness/trace/model-heartbeats.ts';
-import { formatAbbreviatedList } from '../text.ts';
+import { formatAbbreviatedList } from '../wording/text.ts';
 import { createIncidentTimeFormatter, type IncidentTimeFormatter, type IncidentTrial } from './clock.ts';
 import { describeReplayedData, renderAlternativesComparison } from './comparison.ts';
 import { renderFailedRules } from './failed-rules.ts';

@@ -11,8 +11,8 @@ import { formatDurationSpaced, formatMeasuredSeconds } from '../../harness/base/
 import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { computeMedianOutage } from '../../harness/judge/scoring/programs/failovers.ts';
-import { formatObservedLinkTime, formatRateValue } from '../quantities.ts';
-import { formatMedianDowntime } from '../text.ts';
+import { formatObservedLinkTime, formatRateValue } from '../wording/quantities.ts';
+import { formatMedianDowntime } from '../wording/text.ts';
 import { describeFaultKind, findClientsWithLongerDowntime, formatSecondsRange } from './failovers.ts';
 import { formatLostWriteCount } from './system-losses.ts';
 import { formatDowntimes, getShownDowntimes, getShownDowntimesOfKind } from './write-downtime.ts';

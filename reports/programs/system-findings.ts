@@ -9,7 +9,7 @@ import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../../harness/base/util/host.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../../harness/judge/scoring/totals/summary.ts';
-import { capitalizeFirstLetter, formatAbbreviatedList } from '../text.ts';
+import { capitalizeFirstLetter, formatAbbreviatedList } from '../wording/text.ts';
 import { buildWriteDowntimeFacts } from './system-facts.ts';
 import { formatLossContext, formatSystemLossHeadline } from './system-losses.ts';
 import { formatDowntimes, getShownDowntimes } from './write-downtime.ts';

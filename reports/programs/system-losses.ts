@@ -5,7 +5,7 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { getRowWarmup } from '../row-warmup.ts';
+import { getRowWarmup } from '../wording/row-warmup.ts';
 import { describeFaultKind, describeInjectedFault } from './failovers.ts';
 import { buildLossFacts, formatLossHeadline, formatLostShare, type LossDescription } from './lost-writes.ts';
 

@@ -11,7 +11,7 @@ import type {
 } from '../../harness/base/result/failovers.ts';
 import type { Figures } from '../../harness/base/result/row.ts';
 import { computeMedianOutage } from '../../harness/judge/scoring/programs/failovers.ts';
-import { formatMedianDowntime } from '../text.ts';
+import { formatMedianDowntime } from '../wording/text.ts';
 
 export interface CountedDowntimes extends WriteDowntimes {
   /** The number of faults that count, including those that interrupted no write. */

@@ -10,7 +10,7 @@ import {
   defineTextColumn,
   type Report,
 } from '../model.ts';
-import { formatMachineSpecs } from '../text.ts';
+import { formatMachineSpecs } from '../wording/text.ts';
 
 /** Builds the report of `flatline bench`: the time per heartbeat and the memory per peer of each detector. */
 export function buildBenchReport(result: BenchResult): Report<BenchResult> {

@@ -7,9 +7,9 @@ import { HOUR } from '../../harness/base/util/units.ts';
 import { poolFalsePositiveRates } from '../../harness/judge/scoring/aggregation/pooled-rate.ts';
 import { formatMaxLoss, toCalculatedEstimate } from '../../harness/judge/scoring/calculation/verdicts.ts';
 import type { ConfigurationSummary } from '../../harness/judge/scoring/totals/summary.ts';
-import { findPassWithLeastReserve } from '../calculation.ts';
+import { findPassWithLeastReserve } from '../findings/calculation.ts';
 import { type ColumnDefinition, defineNumberColumn, type ReportLength } from '../model.ts';
-import { formatRoundedNumber } from '../quantities.ts';
+import { formatRoundedNumber } from '../wording/quantities.ts';
 
 /** The smallest expected count of false positives that is printed. Anything less is shown as 0. */
 const MIN_SHOWN_EXPECTED_COUNT = 0.01;

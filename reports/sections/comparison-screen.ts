@@ -15,7 +15,7 @@ import {
   type ReportEnding,
   type TableBlock,
 } from '../model.ts';
-import { formatAbbreviatedList } from '../text.ts';
+import { formatAbbreviatedList } from '../wording/text.ts';
 import {
   buildSaveBlock,
   buildUncomparedBlocks,

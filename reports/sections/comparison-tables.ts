@@ -20,7 +20,7 @@ import {
   defineTextColumn,
   type TableBlock,
 } from '../model.ts';
-import { describePriceBases } from '../traffic-price.ts';
+import { describePriceBases } from '../wording/traffic-price.ts';
 import { formatTrafficMetric } from './comparison-traffic.ts';
 import { formatMetricChange, formatRatioAsChange } from './ratio.ts';
 

@@ -8,7 +8,12 @@ import type {
   HeartbeatChanges,
   MetricComparison,
 } from '../../harness/judge/compare/result.ts';
-import { formatByteRate, formatByteSize, formatHeartbeatInterval, formatMessageRate } from '../quantities.ts';
+import {
+  formatByteRate,
+  formatByteSize,
+  formatHeartbeatInterval,
+  formatMessageRate,
+} from '../wording/quantities.ts';
 
 export function formatTrafficMetric({ metric }: Pick<MetricComparison, 'metric'>, perSecond: number): string {
   return metric === 'messages_sent' ? formatMessageRate(perSecond) : formatByteRate(perSecond);

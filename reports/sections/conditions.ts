@@ -8,9 +8,9 @@ import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 import { listTransports } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
-import { describeScenarioFault, formatFaultName } from '../fault-text.ts';
 import { createTextBlock, type ReportBlock, type ReportLength } from '../model.ts';
-import { formatAbbreviatedList } from '../text.ts';
+import { describeScenarioFault, formatFaultName } from '../wording/fault-text.ts';
+import { formatAbbreviatedList } from '../wording/text.ts';
 import { describeLostHeartbeats } from './lost-heartbeats.ts';
 
 /** With more faults than this, only their kinds are named, so that the sentence fits in a few lines. */

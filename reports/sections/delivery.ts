@@ -13,7 +13,7 @@ import {
   defineTextColumn,
   type ReportBlock,
 } from '../model.ts';
-import { buildEstimateCell, formatValueWithoutUnit } from '../text.ts';
+import { buildEstimateCell, formatValueWithoutUnit } from '../wording/text.ts';
 
 const ALL_LINKS = 'all links';
 

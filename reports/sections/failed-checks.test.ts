@@ -5,7 +5,7 @@ import type { Result } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../harness/judge/scoring/conclusions/findings.ts';
-import { listCheckEvidence, listReportedChecks } from '../checks.ts';
+import { listCheckEvidence, listReportedChecks } from '../checks/index.ts';
 import { buildRunReport } from './run.ts';
 
 const FAILING = 'patient timeout=3s';

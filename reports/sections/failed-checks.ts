@@ -3,9 +3,9 @@
  * it.
  */
 import type { Result } from '../../harness/base/result.ts';
-import { listReportedChecks, toDisplayedVerdict } from '../checks.ts';
-import { isCheckExplained } from '../explained.ts';
-import { type FailedCheck, formatCheckTitle, formatHint } from '../failed-check.ts';
+import { isCheckExplained } from '../checks/explained.ts';
+import { type FailedCheck, formatCheckTitle, formatHint } from '../checks/failed-check.ts';
+import { listReportedChecks, toDisplayedVerdict } from '../checks/index.ts';
 import { buildCheckExplainCommandLine } from '../incident/command.ts';
 import { createTextBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 

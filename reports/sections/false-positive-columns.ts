@@ -15,7 +15,11 @@ import type {
   ScenarioGroup,
 } from '../../harness/judge/scoring/totals/summary.ts';
 import { selectComparedRows } from '../../harness/judge/scoring/totals/summary.ts';
-import { countScenarioLinks } from '../heartbeat-setup.ts';
+import {
+  hasRateDisagreement,
+  type LiveRepeatConfiguration,
+  predictLiveFalsePositives,
+} from '../findings/repeated.ts';
 import {
   type ColumnDefinition,
   defineNumberColumn,
@@ -23,13 +27,13 @@ import {
   type ReportLength,
   type TableCell,
 } from '../model.ts';
+import { countScenarioLinks } from '../wording/heartbeat-setup.ts';
 import {
   formatFalsePositiveRate,
   formatRateValue,
   formatRateWithConfidenceInterval,
   formatRoundedNumber,
-} from '../quantities.ts';
-import { hasRateDisagreement, type LiveRepeatConfiguration, predictLiveFalsePositives } from '../repeated.ts';
+} from '../wording/quantities.ts';
 import {
   defineCalculatedColumns,
   formatCountWithExpected,

@@ -10,10 +10,10 @@ import {
   listChecksCutShortByKnownCrash,
   listChecksUndecidedByKnownCrash,
   listFixedKnownFailures,
-} from '../known-failures.ts';
+} from '../checks/known-failures.ts';
+import type { ScenarioVerdict } from '../checks/scenario-verdicts.ts';
 import { createTextBlock, type ReportBlock, type ReportSection } from '../model.ts';
 import { listCombinedAcceptanceFacts } from '../programs/failures/acceptance.ts';
-import type { ScenarioVerdict } from '../scenario-verdicts.ts';
 
 /** Builds a line for each known failure that still fails. */
 export function buildKnownFailureBlocks({ scenarios }: Result): ReportBlock[] {

@@ -4,7 +4,7 @@ import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { unique } from '../../harness/base/stats/arrays.ts';
 import { listTransports } from '../../harness/judge/scoring/totals/row-pattern.ts';
-import { formatAbbreviatedList } from '../text.ts';
+import { formatAbbreviatedList } from '../wording/text.ts';
 
 export function describeLostHeartbeats(scenarios: readonly ScenarioResult[]): string[] {
   const fates = scenarios.flatMap((scenario) =>

@@ -15,7 +15,12 @@ import {
   type TableBlock,
   type TableCell,
 } from '../model.ts';
-import { buildEstimateCell, formatHeadingWithUnit, formatValueWithoutUnit, toDisplayUnit } from '../text.ts';
+import {
+  buildEstimateCell,
+  formatHeadingWithUnit,
+  formatValueWithoutUnit,
+  toDisplayUnit,
+} from '../wording/text.ts';
 
 /**
  * The metrics that come first in every output format. The other metrics follow in the order of the result.

@@ -20,9 +20,9 @@ import {
   formatCpuTime,
   formatHeartbeatInterval,
   formatMessageRate,
-} from '../quantities.ts';
-import { formatAbbreviatedList } from '../text.ts';
-import { formatPrice } from '../traffic-price.ts';
+} from '../wording/quantities.ts';
+import { formatAbbreviatedList } from '../wording/text.ts';
+import { formatPrice } from '../wording/traffic-price.ts';
 
 export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBlock[] {
   return facts.length > 0 ? [{ kind: 'facts', facts }] : [];

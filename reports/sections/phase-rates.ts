@@ -6,7 +6,7 @@ import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatRateUnitName } from '../../harness/base/util/rate.ts';
 import type { ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
 import type { ReportBlock } from '../model.ts';
-import { formatRateWithConfidenceInterval } from '../quantities.ts';
+import { formatRateWithConfidenceInterval } from '../wording/quantities.ts';
 import { selectConfigurationsForTable } from './table-selection.ts';
 
 /**

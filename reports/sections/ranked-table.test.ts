@@ -4,7 +4,7 @@ import { detectors } from '../../detectors/index.ts';
 import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
 import { deriveFindings } from '../../harness/judge/scoring/conclusions/findings.ts';
 import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
-import { formatRunHeadline } from '../findings.ts';
+import { formatRunHeadline } from '../findings/index.ts';
 import { buildRankedTables } from './ranked-table.ts';
 
 /** Builds a run of ten links, with a budget of one false positive per link-hour. */

@@ -11,7 +11,7 @@ import {
   selectEssentials,
   type TableBlock,
 } from '../model.ts';
-import { omitShownContent, selectColumns } from '../shown-content.ts';
+import { omitShownContent, selectColumns } from './shown-content.ts';
 
 /** A wider table has to be scrolled in a comment on a pull request. */
 const MAX_PAGE_COLUMNS = 7;

@@ -5,10 +5,10 @@ import type { Result } from '../../harness/base/result.ts';
 import { lacksLivePeers } from '../../harness/judge/scoring/totals/summary.ts';
 import { buildTradeoffChart } from '../charts/tradeoff/index.ts';
 import type { LabelledValue, ReportBlock, ReportContent, ReportEnding, ReportSection } from '../model.ts';
-import { isSingleDetectorTest, isVerdictRun } from '../run-kind.ts';
 import { selectFeaturedGroups } from './answer.ts';
 import { buildConditionBlocks, buildDefaultsBlocks } from './conditions.ts';
 import { buildReview } from './review.ts';
+import { isSingleDetectorTest, isVerdictRun } from './run-kind.ts';
 
 /** `report --figure` writes `tradeoff.svg`, which a report must not overwrite. */
 const CHART_FILE = 'summary-chart';

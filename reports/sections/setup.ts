@@ -7,9 +7,9 @@ import { countTrialsPerSystem } from '../../harness/base/trial-number.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
 import { listTransports } from '../../harness/judge/scoring/totals/row-pattern.ts';
-import { formatTopology, summarizeHeartbeatSetup } from '../heartbeat-setup.ts';
-import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
-import { describePriceBases } from '../traffic-price.ts';
+import { formatTopology, summarizeHeartbeatSetup } from '../wording/heartbeat-setup.ts';
+import { formatValueWithUnit, toDisplayUnit } from '../wording/text.ts';
+import { describePriceBases } from '../wording/traffic-price.ts';
 
 /**
  * Summarizes how a scenario ran, as in "simulated · 4 senders → 1 observer · push every 100 ms · oneshot · 27

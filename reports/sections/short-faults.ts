@@ -5,7 +5,7 @@ import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { DETECTION_CEILING_TEXT } from '../../harness/judge/candidates/timeout.ts';
 import type { ConfigurationSummary } from '../../harness/judge/scoring/totals/summary.ts';
-import { formatAbbreviatedList } from '../text.ts';
+import { formatAbbreviatedList } from '../wording/text.ts';
 
 type NamedFigures = Figures & { readonly name: string };
 

@@ -1,8 +1,8 @@
 /** Reports the failures of a chaos search, each reduced to a few faults, with the commands that replay it. */
 import type { ShrunkFailure } from '../../harness/base/result/shrunk.ts';
 import type { Result } from '../../harness/base/result.ts';
+import { describeReduction, listLiveReplay, listShrunkFaults } from '../findings/shrunk.ts';
 import type { LabelledValue, ReportBlock, ReportSection } from '../model.ts';
-import { describeReduction, listLiveReplay, listShrunkFaults } from '../shrunk.ts';
 
 /** Returns one section, or none. A shrunk failure that has a timeline is shown with that timeline instead. */
 export function buildShrunkFailureSections({ shrunk = [], failures = [] }: Result): ReportSection[] {

@@ -2,10 +2,10 @@
 import { SKIP_REASON_SEPARATOR } from '../../harness/base/result/skip-reasons.ts';
 import type { Result, SkippedScenario } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
+import { listSkips } from '../checks/skipped.ts';
 import type { ReportLength } from '../model.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
-import { listSkips } from '../skipped.ts';
-import { MAX_LISTED_NAMES } from '../text.ts';
+import { MAX_LISTED_NAMES } from '../wording/text.ts';
 
 /**
  * Builds one line for each reason, with the scenarios that were skipped for it.

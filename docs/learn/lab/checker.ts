@@ -25,10 +25,10 @@ import { readScenarioChecks } from '../../../harness/judge/scoring/checks/checks
 import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
 import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../../harness/run/cluster/simulated/trial.ts';
+import { describeFindings } from '../../../reports/findings/index.ts';
 import type { FindingStatement } from '../../../reports/findings/statement.ts';
-import { describeFindings } from '../../../reports/findings.ts';
-import { formatValueWithUnit, toDisplayUnit } from '../../../reports/text.ts';
-import { buildReliabilityNotes } from '../../../reports/trust.ts';
+import { buildReliabilityNotes } from '../../../reports/findings/trust.ts';
+import { formatValueWithUnit, toDisplayUnit } from '../../../reports/wording/text.ts';
 import {
   buildErrorFeedback,
   type ExerciseCheckRequest,

@@ -1,7 +1,7 @@
 /** Answers a plausible guess, such as `run --loss 2%` or `run latest -d phi`, with the command that works. */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { buildCommandWithDetectors, buildRepeatCommand } from '../../../reports/next-run.ts';
+import { buildCommandWithDetectors, buildRepeatCommand } from '../../../reports/findings/next-run.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';

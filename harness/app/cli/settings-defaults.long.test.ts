@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { formatRunHeadline } from '../../../reports/findings.ts';
+import { formatRunHeadline } from '../../../reports/findings/index.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../dev/testing/metrics.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';

@@ -1,6 +1,6 @@
 /** Plans runs of cluster definitions and config files that have the mistakes of a new user. */
 import { expect, test } from 'vitest';
-import { listFixedKnownFailures } from '../../../reports/known-failures.ts';
+import { listFixedKnownFailures } from '../../../reports/checks/known-failures.ts';
 import { buildMissingStoreBlocks } from '../../../reports/programs/sections/missing-store.ts';
 import { logLines } from '../../catalogue/systems/logs/lines.ts';
 import { LogOpinionTracker } from '../../catalogue/systems/run/shared/opinions.ts';

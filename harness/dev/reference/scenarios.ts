@@ -1,6 +1,6 @@
 /** Generates docs/reference/scenarios.md. */
 
-import { capitalizeFirstLetter } from '../../../reports/text.ts';
+import { capitalizeFirstLetter } from '../../../reports/wording/text.ts';
 import { SCENARIO_GROUPS } from '../../app/cli/catalogue.ts';
 import { getCatalogueItems } from './items.ts';
 import { renderDescriptionTable, renderReferencePage } from './markdown.ts';

@@ -14,7 +14,7 @@ const NODE_ONLY_MODULES = [
   'harness/judge/candidates/bench/memory.ts',
   'harness/judge/candidates/load.ts',
   'harness/judge/scoring/curves/measure.ts',
-  'reports/check-location.ts',
+  'reports/checks/check-location.ts',
 ].map((path) => join(packageRoot(), path));
 
 /** The only module that needs `node:crypto` for an exercise. */

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { expect } from 'vitest';
-import { describeFindings } from '../../../reports/findings.ts';
+import { describeFindings } from '../../../reports/findings/index.ts';
 import type { Result } from '../../base/result.ts';
 import { run } from '../../index.ts';
 import { groupScenarios } from '../../judge/scoring/totals/summary.ts';

@@ -4,7 +4,7 @@
  * code, so that a chat cannot turn them into mentions or links.
  */
 
-import { capitalizeFirstLetter } from '../../../reports/text.ts';
+import { capitalizeFirstLetter } from '../../../reports/wording/text.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { sumBy } from '../../base/stats/arrays.ts';

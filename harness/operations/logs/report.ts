@@ -11,7 +11,7 @@ import {
   type Report,
   type ReportBlock,
 } from '../../../reports/model.ts';
-import { capitalizeFirstLetter } from '../../../reports/text.ts';
+import { capitalizeFirstLetter } from '../../../reports/wording/text.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { formatDurationCoarse, formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';

@@ -13,7 +13,7 @@ import {
   type Report,
   type ReportBlock,
 } from '../../../reports/model.ts';
-import { capitalizeFirstLetter } from '../../../reports/text.ts';
+import { capitalizeFirstLetter } from '../../../reports/wording/text.ts';
 import { formatDate, formatDurationCoarse, formatDurationSpaced } from '../../base/util/format-time.ts';
 import { formatList, pluralize } from '../../base/util/text.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';

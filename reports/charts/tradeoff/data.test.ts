@@ -5,7 +5,7 @@ import { poissonInterval } from '../../../harness/base/stats/intervals.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
 import { groupScenarios } from '../../../harness/judge/scoring/totals/summary.ts';
-import { formatRunHeadline } from '../../findings.ts';
+import { formatRunHeadline } from '../../findings/index.ts';
 import { buildTradeoffData } from './data.ts';
 
 const HOURS = 8;

@@ -19,7 +19,7 @@ import {
   convertHourlyEstimate,
   formatRateValue,
   formatRateWithConfidenceInterval,
-} from '../../quantities.ts';
+} from '../../wording/quantities.ts';
 import { listCalculatedCurvePoints } from './calculated-line.ts';
 import type { LineVertex, MeasuredLine, TradeoffPoint } from './model.ts';
 

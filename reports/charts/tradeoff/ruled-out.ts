@@ -4,7 +4,7 @@ import { unique } from '../../../harness/base/stats/arrays.ts';
 import { listRuledOutRanges } from '../../../harness/judge/scoring/curves/constraints.ts';
 import { poolCurves } from '../../../harness/judge/scoring/curves/pool.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
-import { formatAbbreviatedList } from '../../text.ts';
+import { formatAbbreviatedList } from '../../wording/text.ts';
 import { type BoundingBox, clipPolyline, type Point2D } from '../geometry.ts';
 import { type PlotFrame, toPixelPosition } from './frame.ts';
 import { findCurveName } from './lines.ts';

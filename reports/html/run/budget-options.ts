@@ -10,9 +10,9 @@ import { moveToFittedBudget } from '../../../harness/judge/scoring/conclusions/f
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/totals/budget.ts';
 import { restateLinkGroupWarnings } from '../../../harness/judge/scoring/totals/link-groups.ts';
 import { groupScenarios, type ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
-import { formatBudgetFlag, replaceBudgetFlag } from '../../next-run.ts';
-import { formatRateValue } from '../../quantities.ts';
+import { formatBudgetFlag, replaceBudgetFlag } from '../../findings/next-run.ts';
 import { formatGroupBudget } from '../../sections/fitted-budgets.ts';
+import { formatRateValue } from '../../wording/quantities.ts';
 
 export interface BudgetOptions {
   /** From the loosest to the strictest. One of them has the run's own result. */

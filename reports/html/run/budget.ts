@@ -3,8 +3,8 @@
  * is rendered once per budget, and CSS shows the version whose radio button is checked.
  */
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/totals/budget.ts';
-import { buildRepeatCommand, formatBudgetFlag, replaceBudgetFlag } from '../../next-run.ts';
-import { formatFalsePositiveBudget } from '../../quantities.ts';
+import { buildRepeatCommand, formatBudgetFlag, replaceBudgetFlag } from '../../findings/next-run.ts';
+import { formatFalsePositiveBudget } from '../../wording/quantities.ts';
 import { renderCopyableCode } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPage, RunPageContext } from './page.ts';

@@ -1,5 +1,5 @@
 /** The section of the run page that lists the checks that did not pass, directly below the headline. */
-import { formatCheckTally, listReportedChecks } from '../../checks.ts';
+import { formatCheckTally, listReportedChecks } from '../../checks/index.ts';
 import { buildUnpassedCheckBlocks } from '../../sections/checks.ts';
 import { renderHtmlBlocks } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';

@@ -5,9 +5,9 @@
 import type { Finding } from '../../../harness/base/result/findings.ts';
 import { memoizeWeak } from '../../../harness/base/stats/memoize.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/totals/budget.ts';
+import { describeFindings, isHeadline } from '../../findings/index.ts';
+import { formatBudgetFlag } from '../../findings/next-run.ts';
 import { ANSWER_KINDS, type FindingStatement } from '../../findings/statement.ts';
-import { describeFindings, isHeadline } from '../../findings.ts';
-import { formatBudgetFlag } from '../../next-run.ts';
 import { describeFasterCurve } from '../../sections/fit-hint.ts';
 import { renderCommand, renderHeadline, renderWithUnbrokenNames } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';

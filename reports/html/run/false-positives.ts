@@ -20,7 +20,7 @@ import {
   type TimelineSegment,
 } from '../../incident/picture.ts';
 import { describeIncident, formatTimelineTitle } from '../../incident/words.ts';
-import { getRowWarmup } from '../../row-warmup.ts';
+import { getRowWarmup } from '../../wording/row-warmup.ts';
 import { renderCopyableCode } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';
 import { renderFoldedContent } from './contents.ts';

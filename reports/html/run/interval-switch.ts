@@ -9,7 +9,7 @@ import {
   type HeartbeatIntervalSweep,
 } from '../../../harness/judge/scoring/conclusions/frontier.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
-import { formatHeartbeatInterval } from '../../quantities.ts';
+import { formatHeartbeatInterval } from '../../wording/quantities.ts';
 import { type Html, html } from '../markup.ts';
 
 export function renderIntervalSwitch({ groups, main }: HeartbeatIntervalSweep, result: Result): Html {

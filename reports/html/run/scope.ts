@@ -6,8 +6,8 @@ import { unique } from '../../../harness/base/stats/arrays.ts';
 import { formatList, pluralize } from '../../../harness/base/util/text.ts';
 import { listExchanges } from '../../../harness/judge/scoring/totals/row-pattern.ts';
 import { isLiveRepeat } from '../../../harness/judge/scoring/totals/summary.ts';
-import { formatIntervalsInUse } from '../../heartbeat-setup.ts';
-import { formatObservedLinkTime } from '../../quantities.ts';
+import { formatIntervalsInUse } from '../../wording/heartbeat-setup.ts';
+import { formatObservedLinkTime } from '../../wording/quantities.ts';
 import type { RunPageContext } from './page.ts';
 
 /**

@@ -2,7 +2,7 @@
 import { findFittedSetting } from '../../../harness/base/fit.ts';
 import { quoteShellArgument } from '../../../harness/base/platform/quoting.ts';
 import type { ConfigurationSummary } from '../../../harness/judge/scoring/totals/summary.ts';
-import { buildSubjectArguments } from '../../next-run.ts';
+import { buildSubjectArguments } from '../../findings/next-run.ts';
 
 /** Returns undefined if the label does not select the configuration, as for a detector from a file. */
 export function formatSettingFlag({ label, rows }: ConfigurationSummary): string | undefined {

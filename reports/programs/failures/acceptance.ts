@@ -5,7 +5,7 @@ import { joinCauseEntries } from '../../../harness/base/result/cause-entries.ts'
 import type { CheckResult } from '../../../harness/base/result/checks.ts';
 import type { Failure } from '../../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
-import { listFailuresOfCheck } from '../../explained.ts';
+import { listFailuresOfCheck } from '../../checks/explained.ts';
 import type { LabelledValue } from '../../model.ts';
 
 export function listAcceptanceFacts(result: Result, failure: Failure): LabelledValue[] {

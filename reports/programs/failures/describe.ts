@@ -5,9 +5,9 @@ import type { CheckResult } from '../../../harness/base/result/checks.ts';
 import type { Failure } from '../../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { formatList } from '../../../harness/base/util/text.ts';
-import { formatHint } from '../../failed-check.ts';
+import { formatHint } from '../../checks/failed-check.ts';
+import { describeReduction, listLiveReplay, listShrunkFaults } from '../../findings/shrunk.ts';
 import type { DisplayedVerdict, LabelledValue, ReportLength } from '../../model.ts';
-import { describeReduction, listLiveReplay, listShrunkFaults } from '../../shrunk.ts';
 import { listAcceptanceFacts } from './acceptance.ts';
 import { formatFailureLocation } from './excerpt.ts';
 

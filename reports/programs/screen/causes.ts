@@ -3,9 +3,9 @@ import type { Failure, SourceLocation } from '../../../harness/base/result/failu
 import type { Result } from '../../../harness/base/result.ts';
 import { escapeToSingleLine } from '../../../harness/base/util/escape.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
+import type { ScenarioVerdict } from '../../checks/scenario-verdicts.ts';
 import type { LabelledValue, ReportBlock } from '../../model.ts';
-import type { ScenarioVerdict } from '../../scenario-verdicts.ts';
-import { capitalizeFirstLetter } from '../../text.ts';
+import { capitalizeFirstLetter } from '../../wording/text.ts';
 import { isAdvice } from '../failures/advice.ts';
 import {
   formatFailureSubject,

@@ -2,10 +2,10 @@
 import { findUnsuccessfulScenarios } from '../../../harness/base/result/outcome.ts';
 import type { Result } from '../../../harness/base/result.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
-import { formatRunHeadline } from '../../findings.ts';
+import { listScenarioVerdicts } from '../../checks/scenario-verdicts.ts';
+import { formatRunHeadline } from '../../findings/index.ts';
+import { buildReliabilityBlocks } from '../../findings/trust.ts';
 import type { ReportBlock, ReportScreen } from '../../model.ts';
-import { isSingleClusterRun, isSingleConnectionRun } from '../../run-kind.ts';
-import { listScenarioVerdicts } from '../../scenario-verdicts.ts';
 import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from '../../sections/chaos.ts';
 import {
   buildBriefKnownFailureBlock,
@@ -13,9 +13,9 @@ import {
   buildUnneededEntryBlocks,
   buildUntestedCheckBlocks,
 } from '../../sections/known-failures.ts';
+import { isSingleClusterRun, isSingleConnectionRun } from '../../sections/run-kind.ts';
 import { buildShrunkFailureSections } from '../../sections/shrunk.ts';
 import { buildSkippedScenarioBlocks } from '../../sections/skipped.ts';
-import { buildReliabilityBlocks } from '../../trust.ts';
 import { buildClusterMeasurementBlocks, buildLostWriteBlocks } from '../sections/cluster-measurements.ts';
 import { buildBriefConnectionMeasurements } from '../sections/connection-measurements.ts';
 import { buildHeldRuleBlocks } from '../sections/held-rules.ts';

@@ -1,9 +1,9 @@
 /** Keeps the notes of a suite from burying its failures, and says what only `--verbose` shows. */
 import type { Result } from '../../../harness/base/result.ts';
 import { formatList, pluralize } from '../../../harness/base/util/text.ts';
+import { countSkips } from '../../checks/skipped.ts';
 import { createTextBlock, type ReportBlock, selectEssentials } from '../../model.ts';
-import { countSkips } from '../../skipped.ts';
-import { MAX_LISTED_NAMES } from '../../text.ts';
+import { MAX_LISTED_NAMES } from '../../wording/text.ts';
 import { listCombinedAcceptanceFacts } from '../failures/acceptance.ts';
 import { isAdvice } from '../failures/advice.ts';
 import { listUnjudgedRules } from '../sections/held-rules.ts';

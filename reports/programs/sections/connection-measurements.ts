@@ -15,7 +15,7 @@ import {
   type ReportBlock,
   type TableBlock,
 } from '../../model.ts';
-import { formatByteRate } from '../../quantities.ts';
+import { formatByteRate } from '../../wording/quantities.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 
 /** States the detection times of the first scenario that has any, the longest reconnect and the overhead. */

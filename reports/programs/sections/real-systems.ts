@@ -6,7 +6,7 @@ import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts
 import type { RateUnit } from '../../../harness/base/util/rate.ts';
 import type { FindingStatement } from '../../findings/statement.ts';
 import { createTextBlock, type ReportBlock } from '../../model.ts';
-import { getRowWarmup } from '../../row-warmup.ts';
+import { getRowWarmup } from '../../wording/row-warmup.ts';
 import { buildLossBlocks } from '../lost-writes.ts';
 import {
   buildDetectionFacts,

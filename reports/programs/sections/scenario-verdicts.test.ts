@@ -6,10 +6,10 @@ import { renderReportFiles } from '../../../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/conclusions/findings.ts';
 import { redirectHints, voidDependentPasses } from '../../../harness/judge/scoring/programs/prerequisites.ts';
-import { formatRunHeadline } from '../../findings.ts';
-import { isPassFailRun } from '../../scenario-verdicts.ts';
+import { isPassFailRun } from '../../checks/scenario-verdicts.ts';
+import { formatVerdictLines } from '../../checks/verdict-lines.ts';
+import { formatRunHeadline } from '../../findings/index.ts';
 import { buildRunReport } from '../../sections/run.ts';
-import { formatVerdictLines } from '../../verdict-lines.ts';
 
 const SAMPLE = SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!;
 const PREREQUISITES = {

@@ -2,14 +2,14 @@
 
 import type { Result } from '../../../harness/base/result.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
-import { isCheckExplained, listErrorsOfScenario } from '../../explained.ts';
-import { formatHint } from '../../failed-check.ts';
+import { isCheckExplained, listErrorsOfScenario } from '../../checks/explained.ts';
+import { formatHint } from '../../checks/failed-check.ts';
+import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../../checks/scenario-verdicts.ts';
+import { buildReliabilityBlocks } from '../../findings/trust.ts';
 import type { LabelledValue, ReportBlock, ReportSection } from '../../model.ts';
-import { isSingleClusterRun, isSingleConnectionRun } from '../../run-kind.ts';
-import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../../scenario-verdicts.ts';
 import { buildKnownFailureRemarks } from '../../sections/known-failures.ts';
+import { isSingleClusterRun, isSingleConnectionRun } from '../../sections/run-kind.ts';
 import { buildSkippedScenarioBlocks } from '../../sections/skipped.ts';
-import { buildReliabilityBlocks } from '../../trust.ts';
 import { describeCheckReason } from '../failures/describe.ts';
 import { buildClusterMeasurementBlocks, buildLostWriteBlocks } from './cluster-measurements.ts';
 import { buildConnectionMeasurementBlocks } from './connection-measurements.ts';

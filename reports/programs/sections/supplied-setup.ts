@@ -1,7 +1,7 @@
 /** Says what flatline has supplied to the file of a connection system. */
 import type { Result } from '../../../harness/base/result.ts';
+import { buildSetupNotes } from '../../findings/trust.ts';
 import { createTextBlock, type ReportBlock, type ReportLength } from '../../model.ts';
-import { buildSetupNotes } from '../../trust.ts';
 
 export function buildSetupBlocks(result: Result, length: ReportLength = 'full'): ReportBlock[] {
   const items = buildSetupNotes(result, length).map((note) => createTextBlock(note));

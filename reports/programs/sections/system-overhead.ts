@@ -2,7 +2,7 @@
 import { isConnectionRun } from '../../../harness/base/result/subject.ts';
 import type { ConfigurationSummary } from '../../../harness/judge/scoring/totals/summary.ts';
 import { buildTable, defineNumberColumn, defineTextColumn, type TableBlock } from '../../model.ts';
-import { formatByteRate, formatRoundedNumber } from '../../quantities.ts';
+import { formatByteRate, formatRoundedNumber } from '../../wording/quantities.ts';
 
 const SCOPE_NOTE = 'Overhead covers everything that a node does, not only heartbeats.';
 const CLIENT_NOTE = 'It includes handling the writes of flatline’s client.';

@@ -7,8 +7,8 @@ import { unique } from '../../../harness/base/stats/arrays.ts';
 import { formatList } from '../../../harness/base/util/text.ts';
 import { listExchanges, listTransports } from '../../../harness/judge/scoring/totals/row-pattern.ts';
 import { lacksLivePeers, type ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
-import { formatIntervalsInUse, summarizeProtocols } from '../../heartbeat-setup.ts';
-import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../../text.ts';
+import { formatIntervalsInUse, summarizeProtocols } from '../../wording/heartbeat-setup.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../../wording/text.ts';
 import { describeObservedTime } from '../ranked-table.ts';
 
 /**

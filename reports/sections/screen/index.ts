@@ -7,17 +7,16 @@ import type { MeasuredOverhead } from '../../../harness/base/measured.ts';
 import { listInvalidReasons } from '../../../harness/base/result/outcome.ts';
 import type { Result } from '../../../harness/base/result.ts';
 import { groupScenarios } from '../../../harness/judge/scoring/totals/summary.ts';
-import { summarizeCalculatedPass } from '../../calculation.ts';
-import { describeUncheckedRun } from '../../checks.ts';
-import { omitExplainedFindings } from '../../explained.ts';
-import type { FailedCheck } from '../../failed-check.ts';
+import { omitExplainedFindings } from '../../checks/explained.ts';
+import type { FailedCheck } from '../../checks/failed-check.ts';
+import { describeUncheckedRun } from '../../checks/index.ts';
+import { summarizeCalculatedPass } from '../../findings/calculation.ts';
+import { formatRunHeadline, isHeadline, listStatements, qualifyHeadline } from '../../findings/index.ts';
 import { ANSWER_KINDS, type FindingStatement } from '../../findings/statement.ts';
-import { formatRunHeadline, isHeadline, listStatements, qualifyHeadline } from '../../findings.ts';
 import { createTextBlock, type ReportBlock, type ReportScreen } from '../../model.ts';
 import { buildLiveCaveatBlocks } from '../../programs/sections/live-caveats.ts';
 import { buildRealSystemBlocks, isRedundantWithSystemBlock } from '../../programs/sections/real-systems.ts';
 import { buildSetupBlocks } from '../../programs/sections/supplied-setup.ts';
-import { isDetectorSuite, isSingleDetectorTest } from '../../run-kind.ts';
 import {
   buildCommandBlock,
   buildGroupTables,
@@ -29,6 +28,7 @@ import {
 import { buildConditionBlocks, describeAssumptions, describeUnsuited } from '../conditions.ts';
 import { findFitHint } from '../fit-hint.ts';
 import { buildKnownFailureBlocks, buildKnownFailureRemarks } from '../known-failures.ts';
+import { isDetectorSuite, isSingleDetectorTest } from '../run-kind.ts';
 import { buildSkippedScenarioBlocks } from '../skipped.ts';
 import { buildScreenCheckBlocks, formatVerdictLine } from './checks.ts';
 import { formatHeading } from './heading.ts';

@@ -2,8 +2,8 @@
 
 import type { Result, ResultWarning, ScenarioResult } from '../../../harness/base/result.ts';
 import { isBuiltInScenarioFile } from '../../../harness/run/scenario/find.ts';
+import { buildReliabilityBlocks } from '../../findings/trust.ts';
 import type { ReportBlock } from '../../model.ts';
-import { buildReliabilityBlocks } from '../../trust.ts';
 
 /** The warnings that say how to write a scenario that measures a settled detector. */
 const SCENARIO_ADVICE_IDS: readonly string[] = ['cold-start', 'short-warmup', 'long-rewarm'];

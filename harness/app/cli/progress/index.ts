@@ -1,6 +1,6 @@
 /** Shows the progress of a run on standard error: as one line on a screen, and as a log elsewhere. */
-import { describeFindings } from '../../../../reports/findings.ts';
-import { formatAbbreviatedList } from '../../../../reports/text.ts';
+import { describeFindings } from '../../../../reports/findings/index.ts';
+import { formatAbbreviatedList } from '../../../../reports/wording/text.ts';
 import type { HeartbeatOrigin } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import { getReportedOrigin } from '../../../base/model/scenario-identity.ts';

@@ -1,6 +1,6 @@
 /** The one line that a run redraws on a screen, and the lines that stay above it. */
 import { styleText } from 'node:util';
-import { formatVerdictLines, getVerdictTone } from '../../../../reports/verdict-lines.ts';
+import { formatVerdictLines, getVerdictTone } from '../../../../reports/checks/verdict-lines.ts';
 import type { EndedScenario, Progress } from '../../../base/progress.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import type { Terminal } from '../terminal.ts';

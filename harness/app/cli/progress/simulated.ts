@@ -1,5 +1,5 @@
 /** Shows how much virtual time has been simulated, and how much faster than real time. */
-import { getVerdictTone } from '../../../../reports/verdict-lines.ts';
+import { getVerdictTone } from '../../../../reports/checks/verdict-lines.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { EndedScenario, TimedSearchProgress } from '../../../base/progress.ts';

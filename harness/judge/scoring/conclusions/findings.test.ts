@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeFindings } from '../../../../reports/findings.ts';
+import { describeFindings } from '../../../../reports/findings/index.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { Row } from '../../../base/result/row.ts';
 import type { Result, ResultWarning } from '../../../base/result.ts';

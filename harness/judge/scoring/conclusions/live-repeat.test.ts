@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeFindings, formatRunHeadline } from '../../../../reports/findings.ts';
+import { describeFindings, formatRunHeadline } from '../../../../reports/findings/index.ts';
 import { buildRankedTables } from '../../../../reports/sections/ranked-table.ts';
 import { poissonInterval } from '../../../base/stats/intervals.ts';
 import { HOUR } from '../../../base/util/units.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { buildReliabilityNotes } from '../../../../reports/trust.ts';
+import { buildReliabilityNotes } from '../../../../reports/findings/trust.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
 
 test('only a count of misses that expires on an arrival gets a warning, and its advice works', async () => {

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { formatRunHeadline } from '../../../../reports/findings.ts';
+import { formatRunHeadline } from '../../../../reports/findings/index.ts';
 import { patterns } from '../../../catalogue/patterns/index.ts';
 import { flatline, readLatestResult } from '../../../dev/testing/cli.ts';
 import { skipOverheadMeasurement } from '../../../dev/testing/overhead.ts';

@@ -13,7 +13,7 @@ import {
   type ReportSection,
   type TextBlock,
 } from '../../../../reports/model.ts';
-import { capitalizeFirstLetter, formatMedianDowntime } from '../../../../reports/text.ts';
+import { capitalizeFirstLetter, formatMedianDowntime } from '../../../../reports/wording/text.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax, findMin, sum } from '../../../base/stats/arrays.ts';
 import {

@@ -13,7 +13,7 @@ import {
   type Report,
   type ReportBlock,
 } from '../../../../reports/model.ts';
-import { formatMachineSpecs } from '../../../../reports/text.ts';
+import { formatMachineSpecs } from '../../../../reports/wording/text.ts';
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import {
   formatDurationCoarse,

@@ -12,7 +12,7 @@ import {
   type ReportBlock,
   type ReportSection,
 } from '../../../../reports/model.ts';
-import { capitalizeFirstLetter } from '../../../../reports/text.ts';
+import { capitalizeFirstLetter } from '../../../../reports/wording/text.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import {
   formatDurationCoarse,

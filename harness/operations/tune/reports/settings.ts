@@ -1,7 +1,7 @@
 /** The metric columns for the configuration tables of `flatline tune`. */
 
 import { type ColumnDefinition, defineNumberColumn } from '../../../../reports/model.ts';
-import { buildEstimateCell, type DisplayUnit } from '../../../../reports/text.ts';
+import { buildEstimateCell, type DisplayUnit } from '../../../../reports/wording/text.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import type { RateUnit } from '../../../base/util/rate.ts';
 import type { ConfigurationReplayResult } from '../../../judge/tuning/result.ts';

@@ -1,7 +1,7 @@
 /** The description and the trade-off chart of a trace, for the reports of `flatline tune`. */
 import type { TopLevelSpec } from 'vega-lite';
 import type { LabelledValue, ReportBlock } from '../../../../reports/model.ts';
-import { formatValueWithoutUnit } from '../../../../reports/text.ts';
+import { formatValueWithoutUnit } from '../../../../reports/wording/text.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatThreeDigits } from '../../../base/util/units.ts';

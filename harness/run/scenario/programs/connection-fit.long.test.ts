@@ -1,6 +1,6 @@
 /** Runs the built-in scenarios on clients that lack a heartbeat, a timeout or a send function. */
 import { expect, test } from 'vitest';
-import { formatRunHeadline } from '../../../../reports/findings.ts';
+import { formatRunHeadline } from '../../../../reports/findings/index.ts';
 import { readLatestResult } from '../../../dev/testing/cli.ts';
 import { simulate, withFeed } from '../../../dev/testing/short-file-runs.ts';
 import { writeShortFile } from '../../../dev/testing/short-files.ts';

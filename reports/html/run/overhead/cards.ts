@@ -7,8 +7,8 @@ import type { ScenarioResult } from '../../../../harness/base/result.ts';
 import { findMax, findMin } from '../../../../harness/base/stats/arrays.ts';
 import { formatList } from '../../../../harness/base/util/text.ts';
 import { computeWireCost, type WireTransport } from '../../../../harness/base/wire.ts';
-import { formatIntervalsInUse } from '../../../heartbeat-setup.ts';
-import { formatRoundedNumber } from '../../../quantities.ts';
+import { formatIntervalsInUse } from '../../../wording/heartbeat-setup.ts';
+import { formatRoundedNumber } from '../../../wording/quantities.ts';
 import { type Html, html } from '../../markup.ts';
 import type { RunPageContext } from '../page.ts';
 

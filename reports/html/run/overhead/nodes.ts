@@ -10,13 +10,13 @@ import {
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
-import { countScenarioLinks } from '../../../heartbeat-setup.ts';
+import { countScenarioLinks } from '../../../wording/heartbeat-setup.ts';
 import {
   formatByteRate,
   formatByteSize,
   formatMessageRate,
   formatRoundedNumber,
-} from '../../../quantities.ts';
+} from '../../../wording/quantities.ts';
 import { type Html, html } from '../../markup.ts';
 
 const MAX_NODES = 1_000_000;

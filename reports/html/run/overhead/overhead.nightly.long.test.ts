@@ -10,8 +10,8 @@ import { describeInChromium } from '../../../../harness/dev/testing/browser.ts';
 import { flatline, readLatestResult } from '../../../../harness/dev/testing/cli.ts';
 import { renderReportFiles } from '../../../../harness/dev/testing/reports.ts';
 import { countClusterLinks } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
-import { formatByteRate, formatMessageRate, formatRoundedNumber } from '../../../quantities.ts';
 import { buildRunReport } from '../../../sections/run.ts';
+import { formatByteRate, formatMessageRate, formatRoundedNumber } from '../../../wording/quantities.ts';
 
 const LOSSY = `topology: { shape: star, senders: 4 }
 phases:

@@ -13,14 +13,14 @@ import {
   getRowPatternLabel,
 } from '../../../../harness/judge/scoring/totals/row-pattern.ts';
 import type { RowInScenario, ScenarioGroup } from '../../../../harness/judge/scoring/totals/summary.ts';
-import { describeTopologyChange } from '../../../heartbeat-setup.ts';
+import { describeTopologyChange } from '../../../wording/heartbeat-setup.ts';
 import {
   formatByteRate,
   formatHeartbeatInterval,
   formatMessageRate,
   formatRoundedNumber,
-} from '../../../quantities.ts';
-import { describePriceBases, formatPriceCell } from '../../../traffic-price.ts';
+} from '../../../wording/quantities.ts';
+import { describePriceBases, formatPriceCell } from '../../../wording/traffic-price.ts';
 import { type Html, html } from '../../markup.ts';
 import type { RunPageContext } from '../page.ts';
 

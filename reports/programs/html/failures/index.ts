@@ -7,7 +7,7 @@ import type {
 } from '../../../../harness/base/result/failure.ts';
 import { isConnectionRun } from '../../../../harness/base/result/subject.ts';
 import type { Result, ScenarioResult } from '../../../../harness/base/result.ts';
-import { getFailureAnchor } from '../../../anchors.ts';
+import { getFailureAnchor } from '../../../html/anchors.ts';
 import { renderCopyableCode, renderFactList } from '../../../html/blocks.ts';
 import { type Html, html, renderInlineCode } from '../../../html/markup.ts';
 import {

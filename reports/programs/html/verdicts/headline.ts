@@ -1,16 +1,16 @@
 /** Renders the top of a page of verdicts: the result in its colour, and the count of each verdict. */
 import type { Result } from '../../../../harness/base/result.ts';
 import { pluralize } from '../../../../harness/base/util/text.ts';
-import { listFailuresOfScenario } from '../../../explained.ts';
-import { describeHeadline } from '../../../findings.ts';
-import { renderWithUnbrokenNames } from '../../../html/blocks.ts';
-import { type Html, html } from '../../../html/markup.ts';
+import { listFailuresOfScenario } from '../../../checks/explained.ts';
 import {
   listScenarioVerdicts,
   type ScenarioVerdict,
   tallyScenarios,
   VERDICT_TONES,
-} from '../../../scenario-verdicts.ts';
+} from '../../../checks/scenario-verdicts.ts';
+import { describeHeadline } from '../../../findings/index.ts';
+import { renderWithUnbrokenNames } from '../../../html/blocks.ts';
+import { type Html, html } from '../../../html/markup.ts';
 
 export function renderVerdictHeadline(result: Result): Html {
   const headline = describeHeadline(result);

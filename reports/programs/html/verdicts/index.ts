@@ -4,14 +4,14 @@
  */
 import type { Result } from '../../../../harness/base/result.ts';
 import { pluralize } from '../../../../harness/base/util/text.ts';
-import { isChaosRun } from '../../../chaos.ts';
+import { isChaosRun } from '../../../findings/chaos.ts';
 import { renderFactList, renderHtmlBlocks, renderSection } from '../../../html/blocks.ts';
 import { type Html, html } from '../../../html/markup.ts';
 import { renderResponsiveTable } from '../../../html/run/stacked.ts';
 import type { Report, ReportBlock, TableBlock } from '../../../model.ts';
-import { isSingleClusterRun, isSingleConnectionRun } from '../../../run-kind.ts';
 import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from '../../../sections/chaos.ts';
 import { buildCombinedAcceptanceSections } from '../../../sections/known-failures.ts';
+import { isSingleClusterRun, isSingleConnectionRun } from '../../../sections/run-kind.ts';
 import { buildShrunkFailureSections } from '../../../sections/shrunk.ts';
 import { buildFailoverTables } from '../../failovers.ts';
 import { buildClusterOverheadTable, buildLostWriteBlocks } from '../../sections/cluster-measurements.ts';

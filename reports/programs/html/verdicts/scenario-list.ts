@@ -2,15 +2,19 @@
 import type { Failure } from '../../../../harness/base/result/failure.ts';
 import type { Result } from '../../../../harness/base/result.ts';
 import { pluralize } from '../../../../harness/base/util/text.ts';
-import { getAnchorLookup, getFailureAnchor } from '../../../anchors.ts';
-import { isChaosRun } from '../../../chaos.ts';
-import { listFailuresOfScenario } from '../../../explained.ts';
+import { listFailuresOfScenario } from '../../../checks/explained.ts';
+import {
+  listScenarioVerdicts,
+  type ScenarioVerdict,
+  VERDICT_TONES,
+} from '../../../checks/scenario-verdicts.ts';
+import { isChaosRun } from '../../../findings/chaos.ts';
+import { getAnchorLookup, getFailureAnchor } from '../../../html/anchors.ts';
 import { renderHtmlBlocks } from '../../../html/blocks.ts';
 import { type Html, html, renderInlineCode } from '../../../html/markup.ts';
 import type { TableBlock } from '../../../model.ts';
-import { isSingleConnectionRun } from '../../../run-kind.ts';
-import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../../../scenario-verdicts.ts';
 import { buildScenarioBlocks } from '../../../sections/run.ts';
+import { isSingleConnectionRun } from '../../../sections/run-kind.ts';
 import { buildSkippedScenarioBlocks } from '../../../sections/skipped.ts';
 import { describeCheckReason, formatFailureSubject } from '../../failures/describe.ts';
 import { buildDetectionTimeTable } from '../../sections/connection-measurements.ts';

@@ -1,7 +1,7 @@
 /** Runs a registry with workers, and a primary with a standby, in virtual time. */
 import { expect, test } from 'vitest';
-import { listScenarioVerdicts, listSuiteCaveats } from '../../../../../reports/scenario-verdicts.ts';
-import { buildReliabilityNotes } from '../../../../../reports/trust.ts';
+import { listScenarioVerdicts, listSuiteCaveats } from '../../../../../reports/checks/scenario-verdicts.ts';
+import { buildReliabilityNotes } from '../../../../../reports/findings/trust.ts';
 import { createTestFolder } from '../../../../dev/testing/projects.ts';
 import { writeClusterDefinition } from '../../../../dev/testing/virtual-cluster/define.ts';
 import { type RunOptions, run } from '../../../../index.ts';

@@ -1,9 +1,0 @@
-import { basename, dirname } from 'node:path';
-import { isBuiltInScenarioFile } from '../harness/run/scenario/find.ts';
-
-/** A built-in scenario lies in the package, whose path says nothing. In a clone, the path is already short. */
-export function shortenBuiltInLocation(where: string): string {
-  return isBuiltInScenarioFile(where) && dirname(where) !== 'scenarios'
-    ? `built-in ${basename(where)}`
-    : where;
-}
