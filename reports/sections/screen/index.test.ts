@@ -92,7 +92,7 @@ test('a sweep ends with its answer, also if a setting failed', async () => {
 
 test.each([
   ['the user’s', '/project/crash.yaml', true],
-  ['a built-in', fileURLToPath(new URL('../../../scenarios/crash.yaml', import.meta.url)), false],
+  ['a built-in', fileURLToPath(new URL('../../../scenarios/detectors/crash.yaml', import.meta.url)), false],
 ])('advice to edit %s scenario is shown: %s, %s', async (_, file, isShown) => {
   const run = buildRun({
     file,

@@ -1,0 +1,10 @@
+# yaml-language-server: $schema=../schema.json
+description: One of 1,000 nodes crashes.
+stretch: true
+scale: { above: 1s }
+topology: { shape: all-to-all, nodes: 1000 }
+heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
+warmup: 20s
+duration: 60s
+faults:
+  - { fault: crash, node: n1, at: 10s }
