@@ -6,6 +6,7 @@ import {
   chmodSync,
   copyFileSync,
   cpSync,
+  globSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -86,9 +87,8 @@ if (process.argv[2] === 'docs') {
       join(dist, 'reports', 'figures', `${weight}.ttf`),
       await subsetFont(await readFullInterFont(weight), FONT_CHARACTERS, { targetFormat: 'truetype' }),
     );
-  for (const file of readdirSync(join(root, 'scenarios'))) {
-    if (file.endsWith('.yaml')) copyFileSync(join(root, 'scenarios', file), join(dist, 'scenarios', file));
-  }
+  for (const file of globSync('scenarios/**/*.yaml', { cwd: root }))
+    cpSync(join(root, file), join(dist, file));
   // `flatline init` and `flatline detectors new` copy these templates.
   const templates = join('harness', 'app', 'cli', 'templates');
   cpSync(join(root, templates), join(dist, templates), { recursive: true });

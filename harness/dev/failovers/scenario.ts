@@ -22,7 +22,7 @@ import {
 const MAX_TRIALS = 12;
 
 export function readFailoverScenarioText(): string {
-  return readFileSync(join(packageRoot(), 'scenarios', `${FAILOVER_SCENARIO_NAME}.yaml`), 'utf8');
+  return readFileSync(join(packageRoot(), 'scenarios/systems', `${FAILOVER_SCENARIO_NAME}.yaml`), 'utf8');
 }
 
 const countMissingSamples = (trials: readonly FailoverTrialResult[], kind: FailoverFaultKind): number =>

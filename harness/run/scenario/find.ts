@@ -30,13 +30,22 @@ const builtInFolder = fileURLToPath(new URL('../../../scenarios/', import.meta.u
 const STANDARD_INPUT = '-';
 const EXTENSION = /\.(ya?ml|json|[cm]?[tj]s)$/i;
 
+/** Returns the path of each built-in scenario by its name. The directories only sort them by subject. */
+function findBuiltInScenarioFiles(): Promise<ReadonlyMap<string, string>> {
+  return loadOncePerRun(['built-in scenarios'], async () => {
+    const files = await readdir(builtInFolder, { recursive: true });
+    const scenarios = files.filter(
+      (file) => /\.(yaml|ts|js)$/.test(file) && !/\.(d|test)\.ts$|^suites\.yaml$/.test(file),
+    );
+    return new Map(
+      scenarios.map((file) => [basename(file).replace(EXTENSION, ''), join(builtInFolder, file)]),
+    );
+  });
+}
+
 /** Returns the names of all built-in scenarios, sorted. */
 export async function listBuiltInScenarios(): Promise<string[]> {
-  const files = await loadOncePerRun(['built-in scenarios'], () => readdir(builtInFolder));
-  return files
-    .filter((file) => /\.(yaml|ts|js)$/.test(file) && !/\.(d|test)\.ts$|^suites\.yaml$/.test(file))
-    .map((file) => file.replace(EXTENSION, ''))
-    .sort();
+  return [...(await findBuiltInScenarioFiles()).keys()].sort();
 }
 
 /**
@@ -92,7 +101,7 @@ export class UnknownScenarioError extends FlatlineError {
 }
 
 export function isBuiltInScenarioFile(path: string): boolean {
-  return resolve(dirname(path)) === resolve(builtInFolder);
+  return resolve(path).startsWith(builtInFolder);
 }
 
 /** Whether the argument is a file path rather than the name of a scenario. */
@@ -110,7 +119,7 @@ export async function resolveScenarioPath(name: string, from = '.', where?: stri
   if (name === STANDARD_INPUT) return name;
   if (isScenarioPath(name)) return resolve(from, name);
   const own = await findScenarioFile(resolve(from, 'scenarios'), name);
-  const path = own ?? (await findScenarioFile(builtInFolder, name));
+  const path = own ?? (await findBuiltInScenarioFile(name));
   if (path !== undefined) return path;
   if (Object.hasOwn(await loadBuiltInSuites(), name))
     throw new UnknownScenarioError(name, `"${name}" is a suite, not a scenario`, {
@@ -129,13 +138,13 @@ export async function resolveScenarioPath(name: string, from = '.', where?: stri
  * that name.
  */
 export async function referToBuiltInScenario(name: string): Promise<string> {
-  const path = await findScenarioFile(builtInFolder, name);
+  const path = await findBuiltInScenarioFile(name);
   return path === undefined || path === (await resolveScenarioPath(name)) ? name : path;
 }
 
 /** Returns the path of a built-in scenario, even if a file of the user has that name. */
 export async function findBuiltInScenarioFile(name: string): Promise<string | undefined> {
-  return (await listBuiltInScenarios()).includes(name) ? findScenarioFile(builtInFolder, name) : undefined;
+  return (await findBuiltInScenarioFiles()).get(name);
 }
 
 export async function findScenarioFile(folder: string, name: string): Promise<string | undefined> {

@@ -20,6 +20,6 @@ test.each([
 });
 
 test("flatline's own code is not inspected", () => {
-  const scenario = join(packageRoot(), 'scenarios/wan-spikes.ts');
+  const scenario = join(packageRoot(), 'scenarios/detectors/wan-spikes.ts');
   expect(inspectProjectSources(scenario).files).toEqual([scenario]);
 });

@@ -1,11 +1,13 @@
 /** Names the places that a new rule needs, and that the compiler cannot see. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { CONNECTION_RULE_NAMES, RULE_NAMES } from '../../../base/model/rules.ts';
 import { packageRoot } from '../../../base/util/host.ts';
 import { CHECKS_BY_COLUMN } from '../../../dev/corpus/columns.ts';
 import { PLANTED_DEFECTS } from '../../../dev/testing/planted-defects.ts';
+import { listBuiltInScenarios } from '../../../run/scenario/find.ts';
 import { getRuleDefinition } from './index.ts';
 
 const PAGES_WITH_RULE_TABLE = ['docs/connections.md', 'docs/reference/connection-rules.md'];
@@ -36,9 +38,8 @@ test('docs/clusters.md has a row for each rule for clusters', () => {
   expect(names.filter((name) => !text.includes(`| [\`${name}\`]`))).toEqual([]);
 });
 
-test.each(RULE_NAMES)('%s names a built-in scenario', (name) => {
-  const file = `scenarios/${getRuleDefinition(name).scenario}.yaml`;
-  expect(existsSync(join(packageRoot(), file)), `correct the scenario of ${name}, or add ${file}`).toBe(true);
+test.each(RULE_NAMES)('%s names a built-in scenario', async (name) => {
+  expect(await listBuiltInScenarios()).toContain(getRuleDefinition(name).scenario);
 });
 
 describe.each(CONNECTION_RULE_NAMES)('%s', (name) => {

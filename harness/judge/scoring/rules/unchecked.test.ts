@@ -22,7 +22,9 @@ test.each(CONNECTION_RULE_NAMES)('the remedy for %s names a built-in scenario', 
     'run ',
     '',
   );
-  expect(existsSync(new URL(`../../../../scenarios/${scenario}.yaml`, import.meta.url))).toBe(true);
+  expect(existsSync(new URL(`../../../../scenarios/connections/${scenario}.yaml`, import.meta.url))).toBe(
+    true,
+  );
 });
 
 test.each<[NotJudgedReason, string, string]>([
