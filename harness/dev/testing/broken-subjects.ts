@@ -30,7 +30,7 @@ const BROKEN: Readonly<Record<PlantedBugSubjectKind, readonly BrokenSubject[]>> 
     ['never-suspects', 'first', UNDETECTED],
     ['always-suspects', 'first', NEVER_TRUSTING],
     ['grudge-after-partition', 'first', DISTRUSTFUL],
-    ['grudge-after-false-positive', 'first', ['false_positive_rate']],
+    ['grudge-after-false-positive', 'first', ['false_positive_rate', 'query_accuracy']],
     ['slow-to-forgive', 'first', DISTRUSTFUL],
     ['hesitates-after-heal', 'soak', ['false_positives']],
     ['blind-after-heal', 'soak', ['missed']],
@@ -80,7 +80,7 @@ export const SIMULATED = ['--project', 'simulated', '-o', 'out', ...SINGLE_JOB_F
  * `guide-requirements.long.test.ts` has. Only the nightly tier runs the others.
  */
 const SAMPLED_BUGS: Readonly<Record<PlantedBugSubjectKind, readonly string[]>> = {
-  detector: ['always-suspects', 'flaps-late'],
+  detector: ['always-suspects', 'brief-blackout'],
   'judged-pattern': ['ignores-one-peer'],
   'deciding-pattern': ['revives-the-dead'],
 };

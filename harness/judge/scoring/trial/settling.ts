@@ -72,11 +72,13 @@ export function countStartUpHeartbeats(
   interval: Ms,
 ): number {
   const timeouts = probeSparseTimeouts(definition, params, interval, 2 * MAX_SETTLING_HEARTBEATS);
-  const last = timeouts.findLastIndex(
-    (timeout) =>
-      Math.abs(timeout / findNearestLateTimeout(timeouts, timeout) - 1) > MAX_SETTLED_TIMEOUT_DEVIATION,
+  // A phase that begins later is no start-up, and a warm-up must not hide it.
+  const firstSettled = timeouts.findIndex(
+    (timeout, i) =>
+      i > 0 &&
+      !(Math.abs(timeout / findNearestLateTimeout(timeouts, timeout) - 1) > MAX_SETTLED_TIMEOUT_DEVIATION),
   );
-  const heartbeats = (last + 1) * START_UP_PROBE_STRIDE;
+  const heartbeats = firstSettled * START_UP_PROBE_STRIDE;
   return heartbeats > HEARTBEATS_UNTIL_SETTLED ? heartbeats : 0;
 }
 
