@@ -234,7 +234,7 @@ async function checkCopy(random: Rng, kind: SubjectKind): Promise<void> {
   const subjects =
     kind === 'connection' ? pick(random, [question.subjects, [PAGE_WITHOUT_HEARTBEAT]]) : question.subjects;
   const path = await resolveScenarioPath(name);
-  const text = readFileSync(path, 'utf8').replace('../harness/index.ts', 'flatline');
+  const text = readFileSync(path, 'utf8').replace('../../harness/index.ts', 'flatline');
   const copy = basename(path);
   const renamed = `renamed${extname(path)}`;
   const folder = createTestFolder();

@@ -7,6 +7,7 @@ import {
   type SettingValues,
   type System,
 } from '../../../catalogue/systems/model/define.ts';
+import { predictFigures } from '../../../catalogue/systems/model/figures.ts';
 import {
   getModelDetectorDefinition,
   parseModelParams,
@@ -48,7 +49,6 @@ test.each([
   ['kafka:broker', 'wifi'],
   ['kafka:broker', 'gc'],
   ['tikv:store-disconnected', 'outages'],
-  ['consul:wan', 'outages'],
   ['keepalived', 'bursts'],
 ])('%s on %s: as many false positives as in generated heartbeats', (name, network) => {
   const system = systems[name]!;
@@ -68,7 +68,9 @@ test.each(Object.entries(systems))(
     const today = getDefaultSettingValues(system);
     const { options, interval } = evaluateSystemSettings(describeDefaultModel(name, system, today));
     expect(options.filter(({ changes }) => Object.keys(changes).length === 0)).toHaveLength(1);
-    const counts = options.map(({ falsePositives }) => falsePositives['outages']!);
+    const counts = options.flatMap(({ falsePositives }) => falsePositives['outages'] ?? []);
+    // No timer bounds a refutation by gossip, so such a system has no calculated count.
+    expect(counts).toHaveLength(predictFigures(system).atMost ? 0 : options.length);
     const times = options.map(({ takeover }) => takeover.longest);
     // TCP retransmits at growing intervals, so a slightly longer timeout does not always reduce false
     // positives.
