@@ -137,12 +137,12 @@ const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEnt
   'Distributed runs:': {
     merge: {
       description: 'Combine shards, or runs of different scenarios, into one run',
-      guides: ['run.md'],
+      guides: ['reference/running.md'],
       load: async () => (await import('./merge.ts')).mergeCommand,
     },
     worker: {
       description: 'Process jobs for runs started with --workers',
-      guides: ['run.md'],
+      guides: ['reference/running.md'],
       load: async () => (await import('./worker.ts')).workerCommand,
     },
   },

@@ -17,7 +17,7 @@ export function formatScenarioFromFlags(
 ): string {
   const document = new Document(source.value);
   if (patterns) document.setIn(['heartbeat', 'pattern'], patterns.map(withAbsolutePath));
-  if (detectors) document.set('detectors', detectors.written.map(withAbsolutePath));
+  if (detectors) document.set('detectors', detectors.written.map(toMovableDetector));
   if (seed !== undefined) document.set('seed', seed);
   visit(document, (_, node) => {
     if (!isMap(node)) return;
@@ -34,6 +34,11 @@ export function formatScenarioFromFlags(
   };
   document.commentBefore = ` ${formatRerunCommand([`./${SAVED_SCENARIO_FILE}`], [], flags)}`;
   return document.toString({ lineWidth: 0 });
+}
+
+/** A detector is also looked up in the working directory, so its path stays relative, and can be committed. */
+function toMovableDetector(spec: string): string {
+  return spec.startsWith(SYSTEM_MODEL_PREFIX) ? withAbsolutePath(spec) : spec;
 }
 
 /** A scenario's paths are relative to its file, and this file is meant to be moved. */
