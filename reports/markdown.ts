@@ -132,7 +132,7 @@ function renderFacts(facts: readonly LabelledValue[]): string {
     const shown = typeof value === 'string' ? escapeMarkdown(value) : renderCell(value);
     // A value with an empty label continues the previous list item.
     if (name === '' && items.length > 0) items.push(`${items.pop()}; ${shown}`);
-    else items.push(`${name}: ${shown}`);
+    else items.push(`${escapeMarkdown(name)}: ${shown}`);
   }
   return items.map((item) => `- ${item}\n`).join('');
 }

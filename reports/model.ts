@@ -2,13 +2,15 @@
  * The format-independent content of a report. The modules in `sections/` build it once, and each reporter
  * decides how it looks.
  */
+
 import type { MeasuredOverhead } from '../harness/base/measured.ts';
+import type { TitledPanel, TradeoffData } from './charts/tradeoff/model.ts';
 
 /** The content that a reporter renders. All strings are plain text, which the reporter must escape. */
 export interface Report<R = unknown> {
   /** The headline. */
   readonly title: string;
-  /** The product that was measured, with its version if that is known. HTML pages show it at the top. */
+  /** What was measured, such as a product or a recording. HTML pages show it at the top. */
   readonly subject?: string;
   /** Details about how the results were produced, shown at the end. */
   readonly facts: readonly LabelledValue[];
@@ -135,7 +137,7 @@ export interface TableCell {
   readonly mark?: string;
   readonly tooltip?: string;
   readonly verdict?: DisplayedVerdict | undefined;
-  /** Whether the cell has the best value in its column. */
+  /** Whether the cell has the best of the values that it is compared with. */
   readonly best?: boolean;
   /** The id of the section or table row that the cell links to. */
   readonly link?: string;
@@ -220,6 +222,8 @@ interface Chart extends Importance {
   spec(): object | undefined;
   /** Returns a narrow version of the chart for phones, where the usual version would be cut off. */
   narrow?(): object | undefined;
+  /** The data of a trade-off chart, from which a page draws it with values that can be read. @internal */
+  readonly tradeoff?: TitledPanel<TradeoffData>;
   /** The file name without its extension, if the chart is also written to a file of its own. */
   readonly file?: string;
 }

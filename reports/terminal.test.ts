@@ -8,6 +8,7 @@ import {
   type Report,
   type ReportBlock,
 } from './model.ts';
+import { renderPlainText } from './terminal.ts';
 
 const TABLE: ReportBlock = {
   kind: 'table',
@@ -42,4 +43,10 @@ test('the count of lines leaves out only tables, and wraps at 100 columns', asyn
   const command = 'x'.repeat(99);
   const output = await print([TABLE, { kind: 'code', lines: [{ text: command }] }], false);
   expect(listLinesBeyondTables(output)).toEqual(['PASS  1 check', '', '', `  ${command.slice(1)}`, 'x']);
+});
+
+test('the names of labelled values are escaped', () => {
+  const text = renderPlainText({ kind: 'facts', facts: [['a\u001b[31m\nb', 'value']] });
+  expect(text).not.toContain('\u001b');
+  expect(text.split('\n')).toHaveLength(1);
 });

@@ -185,15 +185,16 @@ function renderText({ text, tone }: Omit<TextBlock, 'kind'>, style: Style, width
  * @param width the width at which to wrap prose. Commands are never wrapped, because users copy them.
  */
 function renderFacts(facts: readonly LabelledValue[], width?: number): string[] {
-  const longest = Math.max(...facts.map(([name]) => name.length));
-  return facts.flatMap(([name, value]) => {
+  const names = facts.map(([name]) => escapeToSingleLine(name));
+  const longest = Math.max(...names.map(({ length }) => length));
+  return facts.flatMap(([, value], row) => {
     const { text, small, code }: TableCell = typeof value === 'string' ? { text: value } : value;
     const fullText = `${escapeForTerminal(text)}${small ? ` (${escapeForTerminal(small)})` : ''}`;
     const isWrapped = width !== undefined && !code;
     const lines = isWrapped
       ? wrapText(fullText, Math.max(20, Math.min(width, MAX_TEXT_WIDTH) - longest - 2))
       : [fullText];
-    return lines.map((line, i) => `${(i === 0 ? name : '').padEnd(longest)}  ${line}`);
+    return lines.map((line, i) => `${(i === 0 ? names[row]! : '').padEnd(longest)}  ${line}`);
   });
 }
 
@@ -218,7 +219,7 @@ function renderTable(fullTable: TableBlock, style: Style, width: number, length:
   const flatLayouts = length === 'brief' ? [1, 2, 3].map((lines) => layOut(table, lines)) : [];
   const columns = flatLayouts.find(fits) ?? layOut(table, Number.POSITIVE_INFINITY);
   const hasBest = table.rows.some(({ cells }) => cells.some(({ best }) => best));
-  const notes = [...(table.notes ?? []), ...(hasBest ? ['* best in its column'] : [])];
+  const notes = [...(table.notes ?? []), ...(hasBest ? ['* the best value'] : [])];
   const height = Math.max(...columns.map(({ head }) => head.length));
   const isMarked = table.rows.some(({ mark }) => mark === 'current');
   const margin = (row?: TableRow): string => (!isMarked ? '' : row?.mark === 'current' ? '> ' : '  ');

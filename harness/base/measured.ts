@@ -9,12 +9,6 @@ export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
 export const OVERHEAD_JSON_FILE = 'overhead.json';
 export const OVERHEAD_CSV_FILE = 'overhead.csv';
 
-/**
- * A CPU time per heartbeat below this depends mostly on the state of the JIT compiler: measurements of phi
- * ranged from 27 ns to over 1 µs.
- */
-export const NEGLIGIBLE_CPU_TIME_NS = 10_000;
-
 /** The contents of `overhead.json`. */
 export interface MeasuredOverhead {
   /** CPU time and memory of each configuration. */

@@ -61,16 +61,6 @@ export function encodeLogField(field: string, { domain }: AxisScale, axis: objec
   return { field, type: 'quantitative', scale: { type: 'log', domain, nice: false }, axis };
 }
 
-/** Returns a logarithmic Vega-Lite axis for false positives, with an extra tick "none" for zero. */
-export function buildFalsePositiveAxis({ ticks, beyond }: AxisScale) {
-  return {
-    title: null,
-    values: [beyond, ...ticks],
-    labelExpr: `datum.value == ${beyond} ? 'none' : format(datum.value, ',~r')`,
-    gridColor: buildGridLineColour(beyond),
-  };
-}
-
 /**
  * Returns a Vega-Lite grid colour that hides the grid line at `beyond`, the placeholder tick for values such
  * as "none".
@@ -79,18 +69,6 @@ export function buildGridLineColour(beyond: number) {
   return {
     condition: { test: `datum.value == ${beyond}`, value: 'transparent' },
     value: themeColour('line'),
-  };
-}
-
-/**
- * Builds the Vega-Lite layer that shades the end of a logarithmic axis where values such as "none" are
- * plotted. The sides are given in pixels.
- */
-export function buildShadedStripLayer(sides: Readonly<Record<'x' | 'x2' | 'y' | 'y2', number>>) {
-  return {
-    data: { values: [{}] },
-    mark: { type: 'rect', color: themeColour('strip'), cornerRadius: 3 },
-    encoding: Object.fromEntries(Object.entries(sides).map(([side, value]) => [side, { value }])),
   };
 }
 

@@ -7,7 +7,7 @@ import type { DisplayedVerdict } from '../model.ts';
 import { formatHeartbeatInterval } from '../wording/quantities.ts';
 import { capitalizeFirstLetter, formatAbbreviatedList, MAX_LISTED_NAMES } from '../wording/text.ts';
 import { shortenBuiltInLocation } from './check-location.ts';
-import { findPassingSetting } from './passing-setting.ts';
+import { suggestPassingSetting } from './passing-setting.ts';
 
 export type CheckFinding = Extract<Finding, { readonly condition: string }>;
 
@@ -58,10 +58,7 @@ export function buildFailedCheck(
       sample === '' ? reason : `${sample}: ${reason}`,
     ],
     ['likely cause', cause],
-    [
-      'change to',
-      kind === 'failed check' && scenario ? findPassingSetting(example.candidates[0]!, scenario) : undefined,
-    ],
+    ...(kind === 'failed check' && scenario ? suggestPassingSetting(example.candidates[0]!, scenario) : []),
     ...(kind === 'failed check'
       ? listHints(
           titles,

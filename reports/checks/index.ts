@@ -23,7 +23,7 @@ import {
 } from '../wording/text.ts';
 import { listFailuresOfCheck } from './explained.ts';
 import { formatCheckTitle, formatHint, isHintAbout } from './failed-check.ts';
-import { findPassingSetting } from './passing-setting.ts';
+import { suggestPassingSetting } from './passing-setting.ts';
 
 /** A check together with its scenario, and the commands and links that a report shows for it. */
 export interface ReportedCheck {
@@ -140,7 +140,7 @@ export function listCheckEvidence({ check, scenario, explain }: ReportedCheck): 
         formatBaseline(baseline, toDisplayUnit({ unit: measured.unit, rateUnit: toRateScale(measured) })),
     ],
     ['likely cause', likely],
-    ['change to', check.verdict === 'fail' ? findPassingSetting(check.row, scenario) : undefined],
+    ...(check.verdict === 'fail' ? suggestPassingSetting(check.row, scenario) : []),
     [
       'hint',
       check.verdict === 'fail' && isHintAbout(scenario, check.condition) ? formatHint(scenario) : undefined,

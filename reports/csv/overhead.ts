@@ -11,8 +11,10 @@ import {
   EXTRAPOLATED_CLUSTER_SIZE,
   extrapolateClusterTraffic,
 } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
+import { priceConfiguration } from '../../harness/judge/scoring/overhead/price.ts';
 import { poolTraffic } from '../../harness/judge/scoring/totals/figures.ts';
 import { getRowExchange } from '../../harness/judge/scoring/totals/row-pattern.ts';
+import { describePriceBases } from '../wording/traffic-price.ts';
 
 type Cells = Readonly<Record<string, string | number | null>>;
 
@@ -25,6 +27,7 @@ export function buildOverheadCsvRows(result: Result, measured: MeasuredOverhead)
   const entries = result.scenarios.flatMap((scenario) =>
     scenario.rows.map((row) => ({
       row,
+      scenario,
       names: {
         run: result.id,
         cluster: getReportedOrigin(scenario),
@@ -40,7 +43,14 @@ export function buildOverheadCsvRows(result: Result, measured: MeasuredOverhead)
   return [...Map.groupBy(entries, ({ names }) => JSON.stringify(names)).values()].map((group) => {
     const { names } = group[0]!;
     const traffic = poolTraffic(group.map(({ row }) => row.figures.traffic));
-    return { ...names, ...buildTrafficCells(traffic), ...buildCostCells(costs.get(names.candidate)) };
+    const price = priceConfiguration({ rows: group, ...(traffic && { traffic }) });
+    return {
+      ...names,
+      ...buildTrafficCells(traffic),
+      ...buildCostCells(costs.get(names.candidate)),
+      traffic_B_per_s: price?.bytesPerSecond ?? null,
+      traffic_basis: price ? describePriceBases([price]) : null,
+    };
   });
 }
 

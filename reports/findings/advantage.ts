@@ -4,7 +4,7 @@ import { getReportedOrigin } from '../../harness/base/model/scenario-identity.ts
 import { countUntimedCrashes } from '../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
-import { formatRateUnitName } from '../../harness/base/util/rate.ts';
+import { formatRate, formatRateUnitName } from '../../harness/base/util/rate.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 import { withBudgetDecidingRate } from '../../harness/judge/scoring/calculation/verdicts.ts';
@@ -13,14 +13,20 @@ import {
   mayBeWithinBudget,
   TIE_RATIO,
 } from '../../harness/judge/scoring/conclusions/choice.ts';
+import { decide } from '../../harness/judge/scoring/conclusions/decision.ts';
 import { priceConfiguration } from '../../harness/judge/scoring/overhead/price.ts';
 import {
   isFalsePositiveCheck,
   resolveFalsePositiveBudget,
 } from '../../harness/judge/scoring/totals/budget.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/totals/detection-statistic.ts';
-import type { ConfigurationSummary } from '../../harness/judge/scoring/totals/summary.ts';
-import { getRowChecks, type RowInScenario } from '../../harness/judge/scoring/totals/summary.ts';
+import {
+  type ConfigurationSummary,
+  getRowChecks,
+  listCurrentSettings,
+  type RowInScenario,
+  type ScenarioGroup,
+} from '../../harness/judge/scoring/totals/summary.ts';
 import type { ReportLength } from '../model.ts';
 import { formatFalsePositiveRate, formatRoundedNumber } from '../wording/quantities.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../wording/text.ts';
@@ -91,8 +97,7 @@ function describePricesWithinTie(
 }
 
 /**
- * Builds a one-line headline with the winners and how much faster they are, and a sentence on what that
- * costs.
+ * Builds a one-line headline with the winners and how much faster they are. The page shows their price in figures.
  * @param title the start of the headline, such as `Best at 1 s`
  */
 export function buildShortWinnerStatement(
@@ -106,18 +111,12 @@ export function buildShortWinnerStatement(
   const winners = `${title}: ${names}${isTie ? ' (tied)' : ''}`;
   const withBreach = (sentence: string | undefined): string => [sentence, breach].filter(Boolean).join(' ');
   const advantage = findAdvantage(winnerLabels, group);
-  const tied = findWinners(winnerLabels, group);
   if (advantage?.kind !== 'gain')
     return { headline: winners, lead: withBreach(describeAdvantage(winnerLabels, group)) };
   const { winner, baseline } = advantage;
-  const prices = tied.flatMap((each) => {
-    const text = formatPrices(listPrices(each, baseline, group), 'full');
-    return text === '' ? [] : `The price${isTie ? ` of ${each.name}` : ''}: ${text}.`;
-  });
-  const price = prices.join(' ') || 'This run shows no price for that.';
   return {
     headline: `${winners}, ${isTie ? 'up to ' : ''}${formatSaving(winner, baseline)} faster than ${nameBaseline(baseline)}`,
-    lead: withBreach(price),
+    lead: breach ?? '',
   };
 }
 
@@ -152,6 +151,23 @@ function findAdvantage(winnerLabels: readonly string[], group: FindingGroup): Ad
     alternatives.find((rival) => nameSubject(rival) === 'fixed') ?? alternatives[0] ?? slower[0];
   if (baseline) return { kind: 'gain', winner, baseline };
   return { kind: 'alone', sentence: `${winnerLabels.length > 1 ? winner.name : 'It'} ${average}.` };
+}
+
+/** Returns what a winner's price is shown against: the user's current setting, or else the fixed timeout. */
+export function findReference(
+  winner: ConfigurationSummary,
+  group: ScenarioGroup,
+): ConfigurationSummary | undefined {
+  const current = listCurrentSettings(group);
+  if (current.length > 0) return current.find(({ label }) => label !== winner.label);
+  const advantage = findAdvantage(
+    decide(group).winners.map(({ label }) => label),
+    group,
+  );
+  if (advantage?.kind === 'gain') return advantage.baseline;
+  return group.configurations.find(
+    (other) => other !== winner && nameSubject(other) === 'fixed' && isAcceptable(other),
+  );
 }
 
 function nameBaseline({ name }: ConfigurationSummary): string {
@@ -250,11 +266,26 @@ export function describeBudgetBreach(
         .map(({ label, figures }) => ({ label, rate: figures.perHour, scenario }));
     })
     .sort((a, b) => b.rate.value! - a.rate.value!);
-  if (!worst) return undefined;
+  if (!worst) return describeUnprovenBreach(winnerLabels, group);
   const { label, rate, scenario } = worst;
   const { rateUnit } = group;
   const place = scenario.project === undefined ? scenario.name : `${scenario.project} › ${scenario.name}`;
   return `${findConfigurationName(group, label)} exceeds the budget in ${place} (${getReportedOrigin(scenario)}), with ${formatFalsePositiveRate(rate, rateUnit)} false positives per ${formatRateUnitName(rateUnit)}.`;
+}
+
+/** Names a winner whose worst links measured over the budget, although too few false positives prove that. */
+function describeUnprovenBreach(winnerLabels: readonly string[], group: FindingGroup): string | undefined {
+  const { rateUnit } = group;
+  if (typeof rateUnit !== 'string') return undefined;
+  const [worst] = findWinners(winnerLabels, group)
+    .flatMap(({ name, rows }) =>
+      rows.flatMap(({ row }) => (row.worstLinks ? { name, ...row.worstLinks } : [])),
+    )
+    .filter(({ rate }) => rate > resolveFalsePositiveBudget(group))
+    .sort((a, b) => b.rate - a.rate);
+  if (!worst) return undefined;
+  const { name, rate, low } = worst;
+  return `On its worst links, ${name} measured ${formatRate(rate, rateUnit)} (at least ${formatRate(low, rateUnit)}), which may be over the budget.`;
 }
 
 /**

@@ -35,7 +35,7 @@ export interface FindingStatement {
 export interface ShortStatement {
   /** Names the winner and its gain. */
   readonly headline: string;
-  /** The text below the headline: what the winner's gain costs, and every caveat. */
+  /** The text below the headline: every caveat. */
   readonly lead: string;
 }
 

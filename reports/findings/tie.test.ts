@@ -1,4 +1,5 @@
 /** Tests that every part of a report names the same configurations in a tie. */
+
 import { expect, test } from 'vitest';
 import type { Result } from '../../harness/base/result.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
@@ -6,6 +7,8 @@ import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
 import { deriveFindings } from '../../harness/judge/scoring/conclusions/findings.ts';
 import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import { buildTradeoffData } from '../charts/tradeoff/data.ts';
+import { createRunPage } from '../html/run/page.ts';
+import { renderPrice } from '../html/run/price.ts';
 import { buildRankedTables } from '../sections/ranked-table.ts';
 import { describeFindings, formatRunHeadline } from './index.ts';
 
@@ -70,8 +73,10 @@ test('a tie gives the price of each winner', () => {
     { times: [50, 60, 440], hours: 24 },
     { times: [290, 295, 300], hours: 24 },
   ]);
-  const { text, short, caveats } = describeFindings(run)[0]!;
+  const { text, caveats } = describeFindings(run)[0]!;
   expect(text).toContain(`${TIE}, which tie`);
   expect(caveats).toMatch(/fixed 1s is .* a max 10% longer\. fixed 2s is .* a max 47% longer\./);
-  expect(short!.lead).toMatch(/price of fixed 1s: .* 10% longer\. The price of fixed 2s: .* 47% longer\./);
+  const price = renderPrice(createRunPage(run).own.groups[0]).text.replace(/<[^>]+>/g, '');
+  expect(price).toContain('price offixed 1s / fixed 2s vs fixed 3s');
+  expect(price).toContain('mean detection0.18 s / 0.18 s vs 0.29 s');
 });

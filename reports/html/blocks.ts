@@ -1,4 +1,5 @@
 /** Renders the sections and blocks of any report as HTML. */
+
 import { renderChartToSvg } from '../charts/draw.ts';
 import type {
   LabelledValue,
@@ -9,6 +10,7 @@ import type {
   TableCell,
   TextBlock,
 } from '../model.ts';
+import { renderMainChartFigure } from './chart-figure.ts';
 import { Html, html, renderInlineCode } from './markup.ts';
 
 /** Renders the body of a generic report page: the title, navigation links, the sections and a footer. */
@@ -17,7 +19,7 @@ export async function renderSectionsPage({ title, subject, facts, sections }: Re
     id === undefined ? [] : [renderLink(id, heading ?? '')],
   );
   return html`<header><b>flatline</b>${subject !== undefined && html`<span>${subject}</span>`}</header>
-<main class="sections">
+<main class="sections" id="main:">
 ${renderHeadline(title)}
 ${links.length > 1 && html`<nav aria-label="Sections">${links}</nav>`}
 ${await Promise.all(sections.map(renderSection))}
@@ -82,14 +84,23 @@ async function renderBlock(block: ReportBlock, level: 3 | 4): Promise<Html> {
     case 'facts':
       return renderFactList(block.facts);
     case 'table':
-      return renderHtmlTable(block, level);
+      return block.rows.some(({ cells }) => cells.some(({ bar }) => bar !== undefined))
+        ? html`<div class="ranking">${renderResponsiveTable(block, level)}</div>`
+        : renderHtmlTable(block, level);
     case 'code':
       return html`<pre class="scroll${!block.redraw && ' copy'}" tabindex="0">${block.lines.map(
         ({ text, change }) => html`<span${change && html` class="${change}"`}>${text}
 </span>`,
       )}</pre>`;
     case 'chart': {
-      const { title, caption } = block;
+      const { title, caption, tradeoff } = block;
+      if (tradeoff) {
+        const figure = await renderMainChartFigure(
+          { ...tradeoff, title },
+          { level: 2, key: html`${caption}` },
+        );
+        return html`<div class="charts"><div class="chart-row alone">${figure}</div></div>`;
+      }
       const spec = block.spec();
       const narrow = block.narrow?.();
       if (!spec) return html`<p class="aside">${title}: no data to plot.</p>`;
@@ -114,6 +125,13 @@ export function renderFactList(facts: readonly LabelledValue[]): Html {
       html`<div><dt>${name}</dt><dd>${typeof value === 'string' ? renderInlineCode(value) : renderCell(value)}</dd></div>`,
   );
   return html`<dl class="facts">${entries}</dl>`;
+}
+
+const MAX_COLUMNS_ON_PHONE = 4;
+
+/** Renders a table whose rows become grids of labelled cells if it is too wide for a phone. */
+export function renderResponsiveTable(table: TableBlock, level: 3 | 4 = 3): Html {
+  return renderHtmlTable(table, level, { labelsCells: table.columns.length > MAX_COLUMNS_ON_PHONE });
 }
 
 /**
@@ -162,7 +180,7 @@ function renderCellText({ text, verdict, best, link: targetId, code }: TableCell
   if (targetId !== undefined) return renderLink(targetId, text);
   if (code) return renderCopyableCode(text);
   if (verdict) return html`<strong class="${verdict}">${text}</strong>`;
-  return best ? html`<strong>${text}</strong>` : html`${text}`;
+  return best ? html`<strong class="best">${text}</strong>` : html`${text}`;
 }
 
 function renderLink(id: string, text: string): Html {

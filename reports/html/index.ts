@@ -13,7 +13,7 @@ import { formatRunPageTitle, renderRunPage } from './run/index.ts';
 import { buildIntervalVisibilityCss } from './run/interval-switch.ts';
 import { clusterSizeInputScript } from './run/overhead/nodes.ts';
 import { createRunPage } from './run/page.ts';
-import { runPageCss } from './run/style.ts';
+import { runPageCss, sectionsPageCss } from './run/style.ts';
 
 export default defineReporter<unknown>({
   description: 'report.html: tables and charts in one self-contained file',
@@ -23,7 +23,13 @@ export default defineReporter<unknown>({
 });
 
 async function renderPage(report: Report): Promise<string> {
-  if (!isRunReport(report)) return renderHtmlDocument(report.title, await renderSectionsPage(report));
+  if (!isRunReport(report))
+    return renderHtmlDocument(
+      report.title,
+      await renderSectionsPage(report),
+      sectionsPageCss,
+      chartReadoutScript,
+    );
   const { result } = report;
   const title = formatRunPageTitle(result);
   if (isVerdictRun(result))

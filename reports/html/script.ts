@@ -108,7 +108,8 @@ export const sharedPageScript = `(() => {
     applyChoices();
     const anchor = parts.find((part) => !isChoice(part)) ?? '';
     if (choices.size > 0) writeHash(anchor);
-    const target = document.getElementById(decodeURIComponent(anchor));
+    // unlike decodeURIComponent, this accepts a stray %
+    const target = document.getElementById(new URLSearchParams('id=' + anchor.replaceAll('+', '%2B')).get('id'));
     for (let closed = target; (closed = closed?.closest('details:not([open])')); ) closed.open = true;
     target?.scrollIntoView();
   };

@@ -4,7 +4,6 @@
  */
 
 import type { DetectorOverhead, MeasuredOverhead } from '../../harness/base/measured.ts';
-import { findMax } from '../../harness/base/stats/arrays.ts';
 import {
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
@@ -23,6 +22,7 @@ import {
 } from '../wording/quantities.ts';
 import { formatAbbreviatedList } from '../wording/text.ts';
 import { formatPrice } from '../wording/traffic-price.ts';
+import { selectConfigurationsForTable } from './table-selection.ts';
 
 export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBlock[] {
   return facts.length > 0 ? [{ kind: 'facts', facts }] : [];
@@ -45,38 +45,37 @@ function findWithSharedTraffic({
   return configurations.find(({ traffic }) => traffic?.per === 'link');
 }
 
-/** States the traffic per link, and the CPU time of the most expensive detector. */
+/** States the traffic per link, and the CPU time and memory of each row of the table. */
 export function buildOverheadLine(
   group: ScenarioGroup,
   measured: MeasuredOverhead | undefined,
 ): ReportBlock[] {
-  const sentences: string[] = [];
   const configuration = findWithSharedTraffic(group);
-  if (configuration) sentences.push(`Overhead per link: ${formatLinkTraffic(configuration)}.`);
-  const cpu = describeCpuTime(group, measured);
-  if (cpu) sentences.push(`CPU per heartbeat: ${cpu}.`);
-  return sentences.length > 0 ? [createTextBlock(sentences.join(' '))] : [];
+  const rows = selectConfigurationsForTable(group);
+  const isTried = rows.some((row) => !row.cluster && findCosts(row, measured));
+  const describe = (key: CostKey, format: (value: number) => string): string => {
+    const byValue = Map.groupBy(rows, (row) => formatCost(row, measured, key, format) ?? 'not measured');
+    const listNames = (sharing: readonly ConfigurationSummary[]): string =>
+      byValue.size > 1 ? ` (${sharing.map(({ name }) => name).join(', ')})` : '';
+    return [...byValue].map(([value, sharing]) => value + listNames(sharing)).join(', ');
+  };
+  const costs = `CPU per heartbeat: ${describe('cpuPerHeartbeat', formatCpuTime)}. Memory per peer: ${describe('memoryPerPeer', formatByteSize)}.`;
+  return [
+    ...(configuration ? [createTextBlock(`Overhead per link: ${formatLinkTraffic(configuration)}.`)] : []),
+    ...(isTried ? [createTextBlock(costs)] : []),
+  ];
 }
 
-/** Returns undefined if the run tried to measure none of the group's detectors. */
-function describeCpuTime(
-  { configurations }: ScenarioGroup,
+type CostKey = 'memoryPerPeer' | 'cpuPerHeartbeat';
+
+function formatCost(
+  configuration: ConfigurationSummary,
   measured: MeasuredOverhead | undefined,
+  key: CostKey,
+  format: (value: number) => string,
 ): string | undefined {
-  const findTime = (configuration: ConfigurationSummary): number | undefined =>
-    findCosts(configuration, measured)?.cpuPerHeartbeat?.value ?? undefined;
-  const times = configurations.flatMap((configuration) => findTime(configuration) ?? []);
-  if (times.length === 0) {
-    const wasTried = configurations.some(
-      (configuration) => !configuration.cluster && findCosts(configuration, measured),
-    );
-    return wasTried ? 'not measured' : undefined;
-  }
-  const isUniform = new Set(times.map((time) => formatCpuTime(time))).size === 1;
-  const longest = `${isUniform ? '' : 'up to '}${formatCpuTime(findMax(times))}`;
-  const missing = configurations.filter((configuration) => findTime(configuration) === undefined);
-  if (missing.length === 0) return longest;
-  return `${longest}, but not measured for ${formatAbbreviatedList(missing.map(({ name }) => name))}`;
+  const value = findCosts(configuration, measured)?.[key]?.value;
+  return typeof value === 'number' ? format(value) : undefined;
 }
 
 function formatLinkTraffic(configuration: ConfigurationSummary): string {
@@ -115,16 +114,13 @@ export function defineDetectorCostColumns(
 ): ColumnDefinition<ConfigurationSummary>[] {
   const defineColumn = (
     head: string,
-    key: 'memoryPerPeer' | 'cpuPerHeartbeat',
+    key: CostKey,
     format: (value: number) => string,
   ): ColumnDefinition<ConfigurationSummary> => ({
     head,
     minor: true,
     definition: 'The detector alone, in Node.js on this run’s host. flatline bench is more precise.',
-    cell: (configuration) => {
-      const value = findCosts(configuration, measured)?.[key]?.value;
-      return typeof value === 'number' ? format(value) : '–';
-    },
+    cell: (configuration) => formatCost(configuration, measured, key, format) ?? '–',
   });
   return [
     defineColumn('memory per peer', 'memoryPerPeer', formatByteSize),

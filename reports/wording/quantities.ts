@@ -1,6 +1,5 @@
 /** Formats false-positive rates, traffic, CPU time and memory for reports. */
 
-import { NEGLIGIBLE_CPU_TIME_NS } from '../../harness/base/measured.ts';
 import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatDurationExact } from '../../harness/base/util/format-time.ts';
@@ -55,14 +54,17 @@ export function formatMessageRate(messagesPerSecond: number): string {
   return `${formatRoundedNumber(rounded)} msg/s`;
 }
 
+/** Below this, the state of the JIT compiler decides the CPU time. */
+const MIN_RESOLVED_CPU_TIME_NS = 100;
+
 /**
- * Formats the CPU time per heartbeat that a run measured, as `under 10 µs` or `10 µs to 100 µs`. The
+ * Formats the CPU time per heartbeat that a run measured, as `under 100 ns` or `1 µs to 10 µs`. The
  * measurement is brief, and only its order of magnitude repeats.
  */
 export function formatCpuTime(nanoseconds: number): string {
   const format = (time: number): string =>
     formatWithScaledUnit(time, ['ns', 'µs', 'ms', 's']).replace('.0', '');
-  if (nanoseconds < NEGLIGIBLE_CPU_TIME_NS) return `under ${format(NEGLIGIBLE_CPU_TIME_NS)}`;
+  if (nanoseconds < MIN_RESOLVED_CPU_TIME_NS) return `under ${format(MIN_RESOLVED_CPU_TIME_NS)}`;
   const magnitude = 10 ** Math.floor(Math.log10(nanoseconds));
   return `${format(magnitude)} to ${format(10 * magnitude)}`;
 }

@@ -80,13 +80,13 @@ test('counts the fragments of a large heartbeat, and nothing for a silent link',
 });
 
 test.each([
-  [2, 'under 10 µs.'],
-  [1, 'under 10 µs, but not measured for fixed 2s.'],
+  [2, 'under 100 ns.'],
+  [1, 'under 100 ns (fixed 1s), not measured (fixed 2s).'],
   [0, 'not measured.'],
 ])('with the CPU time of %d of 2 detectors, the overhead line says "%s"', (count, text) => {
   const [group] = groupScenarios(buildSweep('oneshot', 'link').scenarios);
   const detectors = group.configurations.map(({ label }, i) =>
     i < count ? { label, cpuPerHeartbeat: { value: 50 } } : { label, notMeasured: 'it took too long' },
   );
-  expect(buildOverheadLine(group, { detectors })[0].text).toContain(`CPU per heartbeat: ${text}`);
+  expect(buildOverheadLine(group, { detectors })[1].text).toContain(`CPU per heartbeat: ${text}`);
 });

@@ -97,3 +97,9 @@ export function listWrittenSettings(
     .flatMap(([param, values]) => values.map((value) => ({ ...params, [param]: value })));
   return [params, ...changes];
 }
+
+/** Whether a user's detector has the values that its module gives it. */
+export function hasModuleDefaults({ file, params }: Candidate, definition: DetectorDefinition): boolean {
+  const defaults = definition.params.safeParse({});
+  return file !== undefined && defaults.success && JSON.stringify(defaults.data) === JSON.stringify(params);
+}

@@ -14,8 +14,6 @@ import {
   findBestWithinDetectionTime,
   getRoundedDetectionTime,
   isEligibleForParetoFront,
-  orderDetectorsByProminence,
-  pickRoundDetectionTimes,
 } from './frontier.ts';
 import type { ConfigurationReplayResult } from './result.ts';
 
@@ -122,22 +120,6 @@ describe('thinned', () => {
   });
 });
 
-test('levels are round, and all settings are fast enough for the last one', () => {
-  const between = (low: number, high: number): number[] =>
-    pickRoundDetectionTimes(
-      computeReplayParetoFront(
-        [buildTestCurvePoint('a:x=1', low, 9), buildTestCurvePoint('a:x=2', high, 1)],
-        'p50',
-      ),
-      'p50',
-      5,
-    );
-  expect(between(44, 3700)).toEqual([50, 200, 500, 2000, 5000]);
-  expect(between(499, 3499)).toEqual([500, 1000, 2000, 5000]);
-  expect(between(74, 92)).toEqual([75, 80, 85, 87.5, 92.5]);
-  expect(pickRoundDetectionTimes([], 'p50', 5)).toEqual([]);
-});
-
 function frontiersWith(
   points: readonly ConfigurationReplayResult[],
   today: readonly ConfigurationReplayResult[],
@@ -150,15 +132,20 @@ function frontiersWith(
 
 describe('matched', () => {
   prop.prop([settings, quantile, fc.integer({ min: 1, max: 12 }), fc.integer({ min: 0, max: 12 })])(
-    'sorts every detector into better, others or slower by its best setting',
+    'lists the best setting of each detector that has a better one',
     (points, by, time, falsePositives) => {
       const today = buildTestCurvePoint('a:x=today', 100 * time, falsePositives);
       const frontiers = frontiersWith(points, [today]);
-      const { better, others, slower } = findAlternativesAtEqualSpeed(frontiers, today, by)!;
-      expect(better.length + others.length + slower.length).toBe(frontiers.detectors.length);
+      const better = findAlternativesAtEqualSpeed(frontiers, today, by);
+      const rivalling = points.filter(
+        (point) => isEligibleForParetoFront(point, by) && dominatesAtQuantile(point, today, by),
+      );
+      expect(new Set(better.map(({ point }) => point.detector))).toEqual(
+        new Set(rivalling.map(({ detector }) => detector)),
+      );
       for (const { point } of better) expect(dominatesAtQuantile(point, today, by)).toBe(true);
-      for (const { detector: settings, point } of [...better, ...others]) {
-        const own = [...points, today].filter(({ detector }) => detector === settings.detector);
+      for (const { point } of better) {
+        const own = [...points, today].filter(({ detector }) => detector === point.detector);
         const rivals = own.filter(
           (rival) =>
             isEligibleForParetoFront(rival, by) &&
@@ -169,7 +156,7 @@ describe('matched', () => {
     },
   );
 
-  test('is undefined for a setting that never detects crashes', () => {
+  test('is empty for a setting that never detects crashes', () => {
     const today = buildTestCurvePoint('a:x=today', null, 3);
     expect(
       findAlternativesAtEqualSpeed(
@@ -177,21 +164,6 @@ describe('matched', () => {
         today,
         'p99',
       ),
-    ).toBeUndefined();
+    ).toEqual([]);
   });
-});
-
-test('prominence lists today’s detectors first, then those with the largest share of the frontier', () => {
-  const points = [
-    buildTestCurvePoint('short:x=1', 100, 50),
-    buildTestCurvePoint('never:x=1', 900, 900),
-    buildTestCurvePoint('long:x=1', 110, 40),
-    buildTestCurvePoint('long:x=2', 1000, 3),
-  ];
-  const today = [buildTestCurvePoint('mine:x=1', 950, 800)];
-  expect(
-    orderDetectorsByProminence([
-      frontiersWith([...points, buildTestCurvePoint('mine:x=2', 960, 700)], today),
-    ]),
-  ).toEqual(['mine', 'long', 'short', 'never']);
 });

@@ -17,7 +17,7 @@ export const COMPARISON_QUANTILES: readonly ComparisonQuantile[] = ['p50', 'p99'
 export const MIN_QUERY_ACCURACY = 0.5;
 
 /** Detection times that agree in this many significant digits are a tie. */
-export const DETECTION_TIME_SIGNIFICANT_DIGITS = 4;
+const DETECTION_TIME_SIGNIFICANT_DIGITS = 4;
 
 /** A configuration on the Pareto front, with the configurations that tie with it. */
 export interface ParetoFrontStep {
@@ -155,81 +155,30 @@ function getDisplayName({ detector, title }: TraceCurves['curves'][number], { cu
   return isUnique ? title : `${title} (${detector})`;
 }
 
-/**
- * Orders detectors by how much charts emphasise them: those in use first, then by the fraction of the Pareto
- * fronts that each detector holds.
- */
-export function orderDetectorsByProminence(traces: readonly TraceParetoFronts[]): string[] {
-  const listed = traces.flatMap(({ detectors }) => detectors.map(({ detector }) => detector));
-  const today = traces.flatMap(({ trace }) => trace.today.map(({ detector }) => detector));
-  const fractionByDetector = new Map<string, number>();
-  for (const frontiers of traces) {
-    for (const by of COMPARISON_QUANTILES) {
-      const steps = frontiers.frontier[by];
-      const along = positionAlongFront(steps, by);
-      steps.forEach(({ point: { detector } }, i) => {
-        const fraction = (along[i + 1] ?? 1) - along[i]!;
-        fractionByDetector.set(detector, (fractionByDetector.get(detector) ?? 0) + fraction);
-      });
-    }
-  }
-  const fractionHeld = (detector: string): number => fractionByDetector.get(detector) ?? 0;
-  const rest = [...new Set(listed)].sort((a, b) => fractionHeld(b) - fractionHeld(a));
-  return [...new Set([...today.filter((detector) => listed.includes(detector)), ...rest])];
-}
-
 // Detectors are compared at equal detection time, because their parameters are not comparable.
 
-/** The best alternative of each detector that is at least as fast as the current configuration. */
-export interface AlternativesAtEqualSpeed {
-  readonly today: ConfigurationReplayResult;
-  readonly by: ComparisonQuantile;
-  /**
-   * The best configuration of each detector that dominates the current configuration, sorted by false
-   * positives and then by detection time.
-   */
-  readonly better: readonly DetectorBest[];
-  readonly others: readonly DetectorBest[];
-  /** The detectors that have no configuration as fast as the current configuration. */
-  readonly slower: readonly DetectorParetoFront[];
-}
-
-interface DetectorBest extends ParetoFrontStep {
-  readonly detector: DetectorParetoFront;
-}
-
 /**
- * Compares all detectors at the detection time of the current configuration. Returns undefined if that
- * configuration cannot be ranked.
+ * Returns the best configuration of each detector that dominates the current one, sorted by false positives and
+ * then by detection time.
  */
 export function findAlternativesAtEqualSpeed(
   { detectors }: TraceParetoFronts,
   today: ConfigurationReplayResult,
   by: ComparisonQuantile,
-): AlternativesAtEqualSpeed | undefined {
-  if (!isEligibleForParetoFront(today, by)) return undefined;
+): ParetoFrontStep[] {
+  if (!isEligibleForParetoFront(today, by)) return [];
   const limit = getRoundedDetectionTime(today, by);
-  const best = detectors
-    .flatMap((detector): DetectorBest[] => {
-      const step = findBestWithinDetectionTime(detector.frontier[by], by, limit);
-      return step ? [{ detector, ...step }] : [];
-    })
+  return detectors
+    .flatMap(({ frontier }) => findBestWithinDetectionTime(frontier[by], by, limit) ?? [])
+    .filter(({ point }) => dominatesAtQuantile(point, today, by))
     .sort(
       (a, b) =>
         a.point.falsePositives - b.point.falsePositives ||
         getRoundedDetectionTime(a.point, by) - getRoundedDetectionTime(b.point, by),
     );
-  const isBetter = ({ point }: DetectorBest): boolean => dominatesAtQuantile(point, today, by);
-  return {
-    today,
-    by,
-    better: best.filter(isBetter),
-    others: best.filter((entry) => !isBetter(entry)),
-    slower: detectors.filter((detector) => best.every((entry) => entry.detector !== detector)),
-  };
 }
 
-// The functions below select a few Pareto-optimal configurations or detection times for display.
+// The functions below select a few Pareto-optimal configurations for display.
 
 /**
  * Selects at most `maxCount` configurations, evenly spaced along the Pareto front and including both ends.
@@ -287,44 +236,4 @@ function positionAlongFront(steps: readonly ParetoFrontStep[], by: ComparisonQua
     return along;
   });
   return sums.map((sum) => sum / (along || 1));
-}
-
-/** The round values within one power of ten, in three series from coarse to fine. */
-const ROUND_NUMBER_SERIES = [
-  [1, 2, 5],
-  [1, 1.5, 2, 3, 5, 7],
-  Array.from({ length: 36 }, (_, i) => 1 + i / 4),
-];
-/** The minimum number of detection times needed to show the shape of a curve. */
-const MIN_LEVELS = 4;
-
-/**
- * Returns at most `maxCount` round detection times in ms, evenly spaced on a log scale. The last time is at
- * least as long as that of the slowest configuration on the Pareto front.
- */
-export function pickRoundDetectionTimes(
-  steps: readonly ParetoFrontStep[],
-  by: ComparisonQuantile,
-  maxCount: number,
-): number[] {
-  if (steps.length === 0) return [];
-  const fastest = getRoundedDetectionTime(steps[0]!.point, by);
-  const slowest = getRoundedDetectionTime(steps.at(-1)!.point, by);
-  const scales = ROUND_NUMBER_SERIES.map((factors) => listRoundTimes(fastest, slowest, factors));
-  const times = scales.find(({ length }) => length >= MIN_LEVELS) ?? scales.at(-1)!;
-  const kept = Math.min(maxCount, times.length);
-  return Array.from(
-    { length: kept },
-    (_, i) => times[Math.round((i * (times.length - 1)) / (kept - 1 || 1))]!,
-  );
-}
-
-function listRoundTimes(low: number, high: number, factors: readonly number[]): number[] {
-  const first = Math.floor(Math.log10(low));
-  const count = Math.ceil(Math.log10(high)) - first + 2;
-  const times = Array.from({ length: count }, (_, i) => 10 ** (first + i)).flatMap((power) =>
-    factors.map((factor) => Number((factor * power).toPrecision(3))),
-  );
-  const enough = times.find((time) => time >= high)!;
-  return times.filter((time) => time >= low && time <= enough);
 }

@@ -15,11 +15,7 @@ import {
   poolCurves,
 } from '../../../harness/judge/scoring/curves/pool.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
-import {
-  convertHourlyEstimate,
-  formatRateValue,
-  formatRateWithConfidenceInterval,
-} from '../../wording/quantities.ts';
+import { convertHourlyEstimate, formatRateWithConfidenceInterval } from '../../wording/quantities.ts';
 import { listCalculatedCurvePoints } from './calculated-line.ts';
 import type { LineVertex, MeasuredLine, TradeoffPoint } from './model.ts';
 
@@ -79,9 +75,15 @@ export function buildMeasuredLines(group: ScenarioGroup, points: readonly Tradeo
     const counted = pooled.points.filter(({ mean }) => mean < (calculated[0]?.mean ?? Infinity));
     const own = points.filter(({ id }) => configurations.some(({ label }) => label === id));
     const { curve } = own[0]!;
-    const corners = [...counted, ...calculated].map((point, i, all) =>
-      buildVertex(`${curve} ${pooled.param}`, point, all[i + 1], rateUnit),
-    );
+    const isFitted = configurations[0]!.rows[0]!.scenario.fit !== undefined;
+    const corners = [...counted, ...calculated].map((point, i, all) => {
+      const next = all[i + 1];
+      // A setting that is ruled out must not share its tooltip with the fitted one after it.
+      const endsAtFitted = isFitted && own.some(({ x }) => isBetween(1000 * (x.value ?? 0), point, next));
+      const startsStep = next !== undefined && isSameStep(point.perHour.value ?? 0, next.perHour.value ?? 0);
+      const last = startsStep && !endsAtFitted ? next : point;
+      return { ...buildVertex(`${curve} ${pooled.param}`, point, last, rateUnit), startsStep };
+    });
     if (calculated.length > 0) return { curve, corners };
     const led = own.reduce(leadThroughPoint, corners);
     // With a budget per cluster, drop the vertices without false positives. A line down to 0 would seem to
@@ -90,25 +92,31 @@ export function buildMeasuredLines(group: ScenarioGroup, points: readonly Tradeo
   });
 }
 
-type Setting = Omit<PooledCurvePoint, 'worstProven'>;
+type Setting = Pick<PooledCurvePoint, 'value' | 'mean' | 'perHour'>;
 
-/** @param label the curve and its parameter, as in `fixed timeout` */
+const SAME_TIME_FRACTION = 0.002;
+
+function isBetween(time: number, point: Setting, next: Setting | undefined): boolean {
+  return next !== undefined && point.mean < time && time <= (1 + SAME_TIME_FRACTION) * next.mean;
+}
+
+/**
+ * @param label the curve and its parameter, as in `fixed timeout`
+ * @param last the last setting that the tooltip covers
+ */
 function buildVertex(
   label: string,
-  { value, mean, perHour, worstLinks }: Setting,
-  next: Setting | undefined,
+  { value, mean, perHour }: Setting,
+  last: Setting,
   rateUnit: RateScale,
 ): LineVertex {
-  const startsStep = next !== undefined && isSameStep(perHour.value ?? 0, next.perHour.value ?? 0);
-  const settings = startsStep ? `${value} to ${next.value}` : value;
-  const times = unique([mean, startsStep ? next.mean : mean].map((time) => formatMeasuredSeconds(time)));
+  const settings = unique([value, last.value]).join(' to ');
+  const times = unique([mean, last.mean].map((time) => formatMeasuredSeconds(time)));
   const rate = `${formatRateWithConfidenceInterval(perHour, rateUnit)} per ${formatRateUnitName(rateUnit)}`;
-  const worst = worstLinks ? `, ${formatRateValue(worstLinks.rate, rateUnit)} on ${worstLinks.links}` : '';
   return {
     x: mean / 1000,
     y: convertHourlyEstimate(perHour, rateUnit),
-    description: `${label}=${settings}: ${times.join(' to ')}, ${rate}${worst}`,
-    startsStep,
+    description: `${label}=${settings}: ${times.join(' to ')}, ${rate}`,
   };
 }
 
@@ -122,7 +130,7 @@ function leadThroughPoint(
 ): LineVertex[] {
   const time = x.value;
   if (time === null || isOffCurve) return corners;
-  const isSameTime = (corner: LineVertex): boolean => Math.abs(corner.x - time) < 0.002 * time;
+  const isSameTime = (corner: LineVertex): boolean => Math.abs(corner.x - time) < SAME_TIME_FRACTION * time;
   // The vertex keeps the tooltip of the setting that it replaces, which may cover the step after it.
   const vertex = { description, ...corners.findLast(isSameTime), x: time, y };
   return [...corners.filter((corner) => !isSameTime(corner)), vertex].sort((a, b) => a.x - b.x);

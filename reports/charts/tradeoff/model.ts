@@ -96,3 +96,11 @@ export interface PlotSize {
   readonly width: number;
   readonly height: number;
 }
+
+export interface TitledPanel<T> {
+  /** The title of the panel, or an empty string if the panel needs none. */
+  readonly title: string;
+  readonly xTitle: string;
+  readonly yTitle: string;
+  readonly data: T;
+}

@@ -57,10 +57,29 @@ test('the tooltips of a fitted curve say “ruled out” only left of the fitted
   const [marks] = buildScatterPlot(data, frame, options).scenes;
   const { x } = marks.find(({ role }) => role === 'point').at[0];
   const ends = marks
-    .filter(({ description }) => description?.endsWith('Ruled out in the tuning trials: beside a cliff'))
+    .filter(({ description }) =>
+      description?.endsWith('Ruled out by the separate tuning trials: beside a cliff'),
+    )
     .map(({ at }) => at.at(-1).x);
   expect(Math.max(...ends)).toBeGreaterThan(x - 50);
   expect(Math.max(...ends)).toBeLessThanOrEqual(x + 0.01);
+});
+
+test('no setting is shaded as over the budget beside a figure of its worst links that is under it', () => {
+  const row = scenario.rows[1];
+  const fit = {
+    settings: [{ label: row.label, outcome: { kind: 'within budget', limitedBy: 'group of links' } }],
+  };
+  for (const [group, trials] of [
+    [groupOf(), 'these'],
+    [groupOf({ rows: [row], fit }), 'the separate tuning'],
+  ]) {
+    const data = buildTradeoffData(group);
+    const [{ verdict }] = listRuledOutParts(group);
+    expect(verdict).toContain(`Ruled out by ${trials} trials`);
+    expect(Number(/(?:over|at least) ([\d.]+) per/.exec(verdict)[1])).toBeGreaterThanOrEqual(data.budget);
+    expect(data.lines[0].corners.filter(({ description }) => / on n\d/.test(description))).toEqual([]);
+  }
 });
 
 test('a line is faded only below the budget', () => {

@@ -1,9 +1,13 @@
 /** Fades and explains the parts of curves that are below the budget line, but that the judge has ruled out. */
+
 import type { FitConstraint } from '../../../harness/base/fit.ts';
 import { unique } from '../../../harness/base/stats/arrays.ts';
-import { listRuledOutRanges } from '../../../harness/judge/scoring/curves/constraints.ts';
+import { formatRateUnitName } from '../../../harness/base/util/rate.ts';
+import { listRuledOutRanges, type RuledOutRange } from '../../../harness/judge/scoring/curves/constraints.ts';
 import { poolCurves } from '../../../harness/judge/scoring/curves/pool.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/totals/budget.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/totals/summary.ts';
+import { formatRateValue } from '../../wording/quantities.ts';
 import { formatAbbreviatedList } from '../../wording/text.ts';
 import { type BoundingBox, clipPolyline, type Point2D } from '../geometry.ts';
 import { type PlotFrame, toPixelPosition } from './frame.ts';
@@ -11,7 +15,7 @@ import { findCurveName } from './lines.ts';
 import type { FalsePositiveBudgetView, RuledOutPart } from './model.ts';
 
 const REASONS: Readonly<Record<FitConstraint, string>> = {
-  budget: 'too little reserve to prove the budget',
+  budget: 'too close to the budget to prove it',
   'milder networks': 'over the budget on a milder network',
   'group of links': 'over the budget on the worst links',
   cliff: 'beside a cliff',
@@ -24,14 +28,27 @@ export const RULED_OUT_OPACITY = 0.3;
 
 export function listRuledOutParts(group: ScenarioGroup): RuledOutPart[] {
   return poolCurves(group).flatMap((pooled) =>
-    listRuledOutRanges(pooled, group).map(({ constraint, trials, from, until }) => ({
+    listRuledOutRanges(pooled, group).map((range) => ({
       curve: findCurveName(pooled.configurations[0]!, group),
-      from: from / 1000,
-      until: until / 1000,
-      reason: REASONS[constraint],
-      verdict: `Ruled out${trials === 'tuning' ? ' in the tuning trials' : ''}: ${REASONS[constraint]}`,
+      from: range.from / 1000,
+      until: range.until / 1000,
+      reason: REASONS[range.constraint],
+      verdict: describeVerdict(range, group),
     })),
   );
+}
+
+/** Names the trials that decided, because the rate beside the verdict is always that of the ranking's trials. */
+function describeVerdict(range: RuledOutRange, group: ScenarioGroup): string {
+  const formatRate = (perHour: number): string =>
+    `${formatRateValue(perHour, group.rateUnit)} per ${formatRateUnitName(group.rateUnit)}`;
+  if (range.trials === 'curve')
+    return `Ruled out by these trials: at least ${formatRate(range.provenRate)} on its worst links`;
+  const reason =
+    range.constraint === 'group of links'
+      ? `its worst links had over ${formatRate(resolveFalsePositiveBudget(group))} there`
+      : REASONS[range.constraint];
+  return `Ruled out by the separate tuning trials: ${reason}`;
 }
 
 /** Returns one legend entry per reason. They name their curves if there are several. */

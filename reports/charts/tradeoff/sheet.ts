@@ -13,17 +13,9 @@ import {
   createPlainCurveLook,
 } from './looks.ts';
 import type { ChartMark } from './marks.ts';
-import type { TradeoffData } from './model.ts';
+import type { TitledPanel, TradeoffData } from './model.ts';
 import { describeRuledOutParts, RULED_OUT_OPACITY } from './ruled-out.ts';
 import { buildScatterPlot } from './scatter.ts';
-
-export interface TitledPanel<T> {
-  /** The title of the panel, or an empty string if the panel needs none. */
-  readonly title: string;
-  readonly xTitle: string;
-  readonly yTitle: string;
-  readonly data: T;
-}
 
 const HEIGHT_TO_WIDTH = 0.72;
 /** The most curves that a legend lists. A longer legend would take the place of the chart. */

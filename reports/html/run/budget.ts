@@ -6,6 +6,7 @@ import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/total
 import { buildRepeatCommand, formatBudgetFlag, replaceBudgetFlag } from '../../findings/next-run.ts';
 import { formatFalsePositiveBudget } from '../../wording/quantities.ts';
 import { renderCopyableCode } from '../blocks.ts';
+import { budgetVisibilityClasses } from '../compact-svg.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPage, RunPageContext } from './page.ts';
 
@@ -32,11 +33,6 @@ function explainSingleFit({ groups: [group], result }: RunPageContext): Html {
     ? html`run ${renderCopyableCode(command)}`
     : html`add <code>${flag}</code>`;
   return html`<details><summary><b>Budget</b> ${formatFalsePositiveBudget(budget, group!.rateUnit)}. <span class="unit">The settings are fitted to it.</span></summary>For a choice of budgets, ${how}</details>`;
-}
-
-/** Returns the CSS classes that make an element visible only while one of the given budgets is selected. */
-export function budgetVisibilityClasses(...indexes: readonly number[]): string {
-  return ['per-budget', ...indexes.map((index) => `b${index}`)].join(' ');
 }
 
 /** Renders one element per selectable budget. Budgets with identical content share an element. */

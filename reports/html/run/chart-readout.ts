@@ -29,10 +29,12 @@ for (const chart of document.querySelectorAll('.chart:has([data-curve])')) {
     readout.style.top = (fitsAbove ? box.top - readout.offsetHeight - 12 : box.bottom + 12) - figure.top + 'px';
   };
 
-  // every symbol under the pointer, and one setting of each other curve there
+  // the symbols under the pointer, or else one setting of the topmost curves there
   const point = ({ clientX, clientY }) => {
     const hits = document.elementsFromPoint(clientX, clientY).filter(({ dataset }) => dataset.text);
-    show(hits.filter((hit) => hit.dataset.setting || hit === hits.find(({ dataset }) => dataset.curve === hit.dataset.curve)));
+    const symbols = hits.filter(({ dataset }) => dataset.setting);
+    const settings = hits.filter((hit) => hit === hits.find(({ dataset }) => dataset.curve === hit.dataset.curve));
+    show((symbols.length > 0 ? symbols : settings).slice(0, 3));
   };
 
   const getX = (target) => target.getBBox().x + target.getBBox().width / 2;

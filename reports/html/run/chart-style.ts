@@ -2,11 +2,12 @@
 import { RULED_OUT_OPACITY } from '../../charts/tradeoff/ruled-out.ts';
 
 const headlineCss = `
-main:has(.charts) h1{font-size:clamp(20px,2.1vw,25px);line-height:1.18;max-width:none;padding-top:10px;text-wrap:pretty}
-main:has(.charts) h1.long{font-size:clamp(18px,1.9vw,22px)}
+main:has(.charts) h1,.sections h1{font-size:clamp(20px,2.1vw,25px);line-height:1.18;max-width:none;padding-top:10px;text-wrap:pretty}
+main:has(.charts) h1.long,.sections h1.long{font-size:clamp(18px,1.9vw,22px)}
 main:has(.charts) .lead{font-size:15px;line-height:1.4;margin-top:4px;max-width:none}
 main:has(.charts) .stats{margin-top:18px}main:has(.charts) .passed{margin-top:8px}main:has(.charts) .checks{padding-top:28px}
 .choice .title{margin-top:10px;font-size:18px;line-height:1.25;font-weight:650;overflow-wrap:anywhere}.choice .aside{margin-top:4px}
+.price{display:flex;flex-wrap:wrap;gap:2px 28px;margin-top:4px;font-size:14px;line-height:1.3;color:var(--soft)}.price dt{font-size:12px}.price b{color:var(--text)}.price dd{overflow-wrap:anywhere}
 .conditions{margin-top:8px;max-width:none;font-size:14px;line-height:1.4;color:var(--soft);overflow-wrap:anywhere}
 .answer+.charts,.passed+.charts{padding-top:8px}.checks+.charts,.ranking~.charts{padding-top:40px}
 `;
@@ -37,6 +38,7 @@ const chartRowCss = `
 .charts figure{position:relative}.chart .read{stroke:var(--text);stroke-opacity:.25;stroke-width:12px;stroke-linecap:round;stroke-linejoin:round}
 .readout{position:absolute;z-index:2;width:max-content;max-width:min(100%,44em);padding:4px 8px;border:1px solid var(--mute);border-radius:6px;background:var(--paper);font-size:13px;overflow-wrap:anywhere;pointer-events:none}
 @media (pointer:coarse){.chart [data-curve]:not([data-setting],.read){stroke-width:28px}}
+.chart:focus-visible+.readout:empty{opacity:1;top:0;right:0}.chart:focus-visible+.readout:empty::before{content:"Arrow keys read the values"}
 .readout:empty{opacity:0}.readout p+p{margin-top:4px}
 .charts .chart text{paint-order:stroke;stroke:var(--paper);stroke-opacity:.8;stroke-width:3px;stroke-linejoin:round}
 .charts .phone,.alone .main{display:none}

@@ -2,6 +2,7 @@
  * States which configuration to choose, at the budget and the heartbeat interval that the reader has selected.
  * The statement is the page's headline, unless a verdict leads. It then stands above its chart.
  */
+
 import type { Finding } from '../../../harness/base/result/findings.ts';
 import { memoizeWeak } from '../../../harness/base/stats/memoize.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/totals/budget.ts';
@@ -23,6 +24,7 @@ import {
   type RunPage,
   type RunPageContext,
 } from './page.ts';
+import { renderPrice } from './price.ts';
 
 const getStatementCache = memoizeWeak(
   (_: RunPageContext) => new Map<DisplayedScenarioGroup, FindingStatement | undefined>(),
@@ -95,7 +97,7 @@ function renderStatement(page: RunPageContext, group: DisplayedScenarioGroup, is
   const lead = short?.lead ?? more;
   const hint = describeFasterCurve(group);
   return html`${isFirst ? renderHeadline(title) : html`<p class="title">${renderWithUnbrokenNames(title)}</p>`}
-${lead !== '' && html`<p class="lead">${renderWithUnbrokenNames(lead)}</p>`}${renderCommand(command)}${hint !== undefined && html`<p class="lead">${hint}</p>`}`;
+${renderPrice(group)}${lead !== '' && html`<p class="lead">${renderWithUnbrokenNames(lead)}</p>`}${renderCommand(command)}${hint !== undefined && html`<p class="lead">${renderWithUnbrokenNames(hint)}</p>`}`;
 }
 
 /** Cliffs and the reserve of a calculated rate are judged only at the run's own budget. */

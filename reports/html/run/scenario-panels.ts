@@ -22,8 +22,8 @@ import { buildScatterPlot } from '../../charts/tradeoff/scatter.ts';
 import { formatObservedLinkTime, formatRoundedNumber } from '../../wording/quantities.ts';
 import { formatFailureCount, nameTimedFailure } from '../../wording/timed-failure.ts';
 import { type Html, html } from '../markup.ts';
+import { computePlotAreaSize, type PlotMargins, renderPlotSvg } from '../plot.ts';
 import type { DisplayedScenarioGroup, RunPageContext } from './page.ts';
-import { computePlotAreaSize, type PlotMargins, renderPlotSvg } from './plot.ts';
 
 /** The width of a scenario's panel in pixels, if there are at most three panels. They then share one row. */
 const WIDE_PANEL_WIDTH = 346;

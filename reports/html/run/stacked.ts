@@ -2,15 +2,6 @@
  * Responsive tables. If a table is too wide for a phone, each row becomes a grid of labelled cells, so that
  * every column stays visible.
  */
-import type { TableBlock } from '../../model.ts';
-import { renderHtmlTable } from '../blocks.ts';
-import type { Html } from '../markup.ts';
-
-const MAX_COLUMNS_ON_PHONE = 4;
-
-export function renderResponsiveTable(table: TableBlock): Html {
-  return renderHtmlTable(table, 3, { labelsCells: table.columns.length > MAX_COLUMNS_ON_PHONE });
-}
 
 /**
  * Styles for responsive tables. The ID selector `#main\:` raises the specificity above the rules of the

@@ -26,11 +26,11 @@ test('an old and a new setting get a table, one sentence and a chart, and the AP
   const detectors = ['fixed:30s,interval=15s', 'fixed:35s,interval=10s'];
   const { exitCode, text, json, read } = await tune(`-d ${detectors.join(' ')} --nodes 300`);
   expect(exitCode).toBe(0);
-  expect(text).toContain('for 300 nodes 30s/15s 35s/10s detection, mean 22.5 s 30 s');
-  expect(text).toContain('tolerated losses in a row 0 (tie) 2');
+  expect(text).toContain('for 300 nodes 30s/15s 35s/10s detection, mean 22.5 s * 30 s');
+  expect(text).toContain('tolerated losses in a row 0 (borderline) 2 *');
   expect(text).toContain('false positives, 1% loss ≤ 17,000/day 2.6/day');
   expect(text).toContain(
-    'Going from 30s/15s to 35s/10s tolerates 10 s more of a pause and survives 2 more lost heartbeats, but detects a crash 7.5 s later on average and sends 1.5 times the messages.',
+    'Going from 30s/15s to 35s/10s cuts false positives at 1% loss from ≤ 17,000/day to 2.6/day, but detects a crash 7.5 s later on average. It also survives 2 more lost heartbeats and tolerates 10 s more of a pause, but sends 1.5 times the messages.',
   );
   expect(read('tune.html')).toContain('False positives per day');
   expect(await tuneByApi({ detectors, nodes: 300 })).toEqual(json);

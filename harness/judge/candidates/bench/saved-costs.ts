@@ -2,13 +2,13 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { NEGLIGIBLE_CPU_TIME_NS } from '../../../base/measured.ts';
 import { userCacheFolder } from '../../../base/platform/user-folders.ts';
 import { ensureFolder, writeFilesAtomically } from '../../../base/util/files.ts';
 import { hashJson } from '../../../base/util/hash.ts';
 import { flatlineVersion, getMachineInfo, packageRoot } from '../../../base/util/host.ts';
 import type { DetectorCpuAndMemoryCost } from './overhead-thread.ts';
 
+const NEGLIGIBLE_CPU_TIME_NS = 100;
 const IS_BUILT_PACKAGE = import.meta.url.endsWith('.js');
 /** The source directories whose code a built-in detector or its measurement runs. */
 const MEASURED_FOLDERS = ['detectors', 'harness/base', 'harness/catalogue', 'harness/judge/candidates'];

@@ -10,15 +10,19 @@ import { isSameStep } from './points.ts';
 import { listCurvesAtBudget, type PooledCurve, type PooledCurvePoint } from './pool.ts';
 
 /** Consecutive settings of a curve. One constraint rules out those whose average is within the budget. */
-export interface RuledOutRange {
+export type RuledOutRange = DecidingTrials & {
   readonly constraint: FitConstraint;
-  /** The trials that showed it. Those of the curve can differ from the tuning trials by chance. */
-  readonly trials: 'tuning' | 'curve';
   /** The mean detection time at which the range begins. */
   readonly from: Ms;
   /** The mean detection time of the first setting after the range. */
   readonly until: Ms;
-}
+};
+
+/** The trials of the curve can differ from the tuning trials by chance. */
+type DecidingTrials =
+  | { readonly trials: 'tuning' }
+  /** `provenRate` is a lower bound on the rate of the worst links, per hour, for every setting in the range. */
+  | { readonly trials: 'curve'; readonly provenRate: number };
 
 /**
  * Lists the ruled-out parts of a curve, the fastest first. After a fit, its tuning trials have ruled out what is
@@ -41,11 +45,14 @@ export function listRuledOutRanges(curve: PooledCurve, group: ScenarioGroup): Ru
     // The line crosses the budget between a setting above it and this one.
     const previous = points[i - 1];
     const from = previous && isOverBudget(previous) ? Math.max(previous.mean, fittedMean) : mean;
-    const continues = ranges.at(-1)?.trials === 'curve' && ranges.at(-1)!.until >= from;
+    const last = ranges.at(-1);
+    const continued = last?.trials === 'curve' && last.until >= from ? last : undefined;
+    if (continued) ranges.pop();
     ranges.push({
       constraint: 'group of links',
       trials: 'curve',
-      from: continues ? ranges.pop()!.from : from,
+      provenRate: Math.min(worstLinks.low, continued?.provenRate ?? Infinity),
+      from: continued?.from ?? from,
       until: (points[i + 1] ?? point).mean,
     });
   }

@@ -220,6 +220,15 @@ export function summarizeDefaults({ scenarios }: ScenarioGroup): ConfigurationSu
   return summarizeConfigurations(scenarios, isDefaultsRow);
 }
 
+/** Lists the settings that the user's modules have today, as far as the run tried them. */
+export function listCurrentSettings(group: ScenarioGroup): ConfigurationSummary[] {
+  const unfitted = summarizeDefaults(group).map((before) => ({
+    ...before,
+    name: `${before.detector} defaults`,
+  }));
+  return [...group.configurations.filter(({ rows }) => rows[0]!.row.hasDefaults), ...unfitted];
+}
+
 function summarizeConfigurations(
   scenarios: readonly ScenarioResult[],
   isIncluded: (scenario: ScenarioResult, label: string) => boolean,

@@ -25,12 +25,12 @@ import {
   isCurrentOption,
   listVariedSettings,
 } from './options.ts';
+import { formatFalsePositiveCount } from './ranking.ts';
 import {
   buildGuessNote,
   describeTraceLengthToImprove,
   formatInconclusiveHeadline,
 } from './recording-length.ts';
-import { formatFalsePositiveCount } from './settings.ts';
 
 /**
  * If a recommended change multiplies the false positives by more than this factor, the headline states that

@@ -3,7 +3,6 @@
  * real system.
  */
 
-import { PHONE_CHART_WIDTH_PX } from '../../../../reports/charts/theme.ts';
 import {
   buildReportFileNames,
   buildTable,
@@ -52,7 +51,7 @@ import {
   explainHighP99DetectionTime,
   formatRecommendationHeadline,
 } from './advice-text.ts';
-import { buildRecommendationChart } from './charts/advice.ts';
+import { buildTraceChart, findRateTarget } from './chart.ts';
 import {
   buildSettingColumns,
   formatOptionLabel,
@@ -60,8 +59,8 @@ import {
   isCurrentOption,
   listVariedSettings,
 } from './options.ts';
+import { formatFalsePositiveCount, isNegligibleCount } from './ranking.ts';
 import { buildLongerTraceInstructions } from './recording-length.ts';
-import { formatFalsePositiveCount, isNegligibleCount } from './settings.ts';
 import { describeOtherFactors, describeSettingsSource } from './settings-file.ts';
 
 export function buildSystemRecommendationReport(
@@ -74,6 +73,7 @@ export function buildSystemRecommendationReport(
       formatUsingDefaultsNotice(settingsFile),
       formatRecommendationHeadline(result, system),
     ),
+    subject: `${system.title} on ${about.name}`,
     files: buildReportFileNames('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
@@ -196,30 +196,16 @@ function buildBasisNote(result: SystemRecommendationResult, system: System): Rep
  * omitted if it would only show that a short trace has no false positives.
  */
 function buildOptionChart(result: SystemRecommendationResult, system: System): ReportBlock[] {
-  const { options, decision, length } = result;
-  const [main] = listVariedSettings(options);
-  const choices = options.map((option) => ({
+  const { options, decision } = result;
+  const hasNoFalsePositives = options.every(({ figures }) => isNegligibleCount(figures.falsePositives));
+  if (options.length < 2 || (decision === 'too little data' && hasNoFalsePositives)) return [];
+  const settings = options.map((option) => ({
+    point: { ...option.figures, detector: listVariedSettings(options)[0]! },
     name: formatOptionLabel(option, options, system),
     mark: getOptionRowHighlight(option, result),
-    time: option.figures.detection.p50,
-    falsePositives: isNegligibleCount(option.figures.falsePositives) ? 0 : option.figures.falsePositives,
-    missesTargets: option.verdict !== undefined && option.verdict !== 'pass',
   }));
-  const hasNoFalsePositives = choices.every(({ falsePositives }) => falsePositives === 0);
-  if (main === undefined || (decision === 'too little data' && hasNoFalsePositives)) return [];
-  const missingTargetsCount = choices.filter(({ missesTargets }) => missesTargets).length;
-  const start = hasNoFalsePositives ? 'No value had false positives.' : 'Lower left is better.';
-  const hasBoth = missingTargetsCount > 0 && missingTargetsCount < choices.length;
-  return [
-    {
-      kind: 'chart',
-      title: `Detection time and false positives by ${main}`,
-      caption: `${start}${hasBoth ? ' Grey points do not meet the targets.' : ''}`,
-      file: 'tune',
-      spec: () => buildRecommendationChart(choices, formatDurationCoarse(length)),
-      narrow: () => buildRecommendationChart(choices, formatDurationCoarse(length), PHONE_CHART_WIDTH_PX),
-    },
-  ];
+  const limit = findRateTarget(options[0]!.verdicts);
+  return buildTraceChart({ settings, limit, unit: 'day', statistic: 'p50', file: 'tune' });
 }
 
 /** Formats the figures of a model in a state that the trace was not replayed in. */

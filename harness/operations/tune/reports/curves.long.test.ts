@@ -78,71 +78,41 @@ test('people read round numbers, also if counts are means', async () => {
   const given = buildTestTraceCurves([buildTestDetectorCurve('fixed timeout', [point])], { today: [point] });
   const files = await curveFiles(buildTestCurveResult(given));
   const read = `${files['stdout']}${files['tune.html']}`;
-  expect(new Set(read.match(/\b242[.\d]*\b/g))).toEqual(new Set(['242', '242.3']));
+  expect(new Set(read.match(/\b242[.\d]*\b/g))).toEqual(new Set(['242']));
 });
 
-test('the terminal shows the trace, its warnings, and the settings of today', async () => {
+test('the terminal concludes on one screen, with the command that proves a setting', async () => {
   const text = await printed(result);
-  expect(text).toContain(`
-a test
-  heartbeats   1 sender, heartbeats every 100ms: 35900 received, 100 lost (0.278%)
-  scored       1h of observed time after a warm-up of 1000 heartbeats, in 30 blocks
-  longest gap  2.17m
-`);
-  expect(text.replace(/\n */g, ' ')).toContain('Such gaps are too rare in this trace');
-  expect(text).toContain('Send times are unknown');
-  expect(text).toContain('1 configuration is excluded for suspecting peers most of the time');
-  expect(text).toContain(`
-  ▸ fixed:timeout=300ms, with 95% CIs
-    p50 ms           300 (280 – 320)
-    p99 ms           450 (440 – ?)
-    mean ms          300
-    worst phase ms   360
-    false positives  40
-    per hour         40 (20 – 80)
-    accuracy         99.600% (99% – 99.800%)
-    duration ms      40 (30 – ?)`);
-  expect(text).toContain('These results apply only to the trace that they were computed from.');
-});
-
-test('compares each setting of today with the best of each detector at the same detection time', async () => {
-  const text = await printed(result);
-  const [, table] = text.split(
-    'At least as fast as ▸ fixed:timeout=300ms (detection p50 300 ms): best of each detector\n',
+  const prose = text.replace(/\s+/g, ' ');
+  expect(prose).toContain(
+    'a test allows detection in 0.70 s, within 10 false positives per link-hour: phi:threshold=8.',
   );
-  const lines = table!.split('\n');
-  expect(lines[1]).toMatch(/configuration +hour +95% CI +× ▸ +p50 ms +p99 ms +ms$/);
-  expect(lines[2]).toMatch(/^ *phi:threshold=2 +10 +5 – 20 +0.25 +300 +450 +40$/);
-  expect(lines[2]).toHaveLength(lines[1]!.length);
-  expect(lines[3]).toContain('=1+1:x=');
-  expect(table).toMatch(/^ *no better configuration: fixed$/m);
-  expect(table).toMatch(/^ *never as fast: slow, other0, other1/m);
+  expect(text).toMatch(/^ *phi:threshold=8 +0.70 s +1.05 s +< 3 +0 +10\/h$/m);
+  expect(text).toMatch(/^> fixed:timeout=300ms \(current\) +0.30 s +0.45 s +40 \(20–80\) +40 +100\/h$/m);
+  expect(text).toContain('tune test.fltrace -d phi --target "false_positive_rate < 10/h"');
+  expect(prose).toContain('Such gaps are too rare in this trace');
+  expect(prose).toContain('Send times are unknown');
+  expect(text).not.toContain('other0');
+  expect(text.split('\n').length).toBeLessThan(25);
 });
 
-test('the frontier shows ties, settings of today, and upper bounds', async () => {
-  const alone = buildTestTraceCurves(
-    [
-      buildTestDetectorCurve('fixed', [
-        buildTestCurvePoint('fixed:timeout=300ms', 300, 40),
-        buildTestCurvePoint('fixed:timeout=1s', 1000, 0),
-      ]),
-    ],
-    { today: [buildTestCurvePoint('mine:x=1', 300, 40)] },
-  );
-  const [, table] = (await printed(buildTestCurveResult(alone))).split('Pareto-optimal configurations');
-  expect(table).toMatch(/▸ mine:x=1 \(\+1 equal\) +300 +450 +40 +40 +20 – 80 +99\.600%\n/);
-  expect(table).toMatch(/fixed:timeout=1s +1000 +1500 +0 +<3 +100%\n/);
-});
-
-test('compares detectors at round detection times if no setting is in use today', async () => {
+test('without a current setting, the fixed timeout shows the price', async () => {
   const text = await printed(buildTestCurveResult(second));
-  const [, table] = text.split('by limit on detection p50\n');
-  expect(table!.split('\n').slice(0, 3)).toEqual([
-    '  detector                  150ms  200ms  300ms  500ms  700ms',
-    '  fixed (3 configurations)  900 *  900     40     40     40',
-    '  phi (4 configurations)      –    800 *   10 *   10 *   <3 *',
+  expect(text).toMatch(/^fixed:timeout=1s +1.00 s +1.50 s +2 \(1–4\) +2$/m);
+});
+
+test('the details have every detector, and what beats the current setting', () => {
+  const { blocks } = buildTradeoffCurveReport(result).sections[1]!;
+  const [fastest, better] = blocks
+    .filter(({ kind }) => kind === 'table')
+    .map(({ rows }) => rows.map(({ cells }) => cells[0].text));
+  expect(fastest).toEqual(['phi:threshold=8', 'fixed:timeout=1s', 'slow:x=1']);
+  expect(better).toEqual([
+    'fixed:timeout=300ms (current)',
+    'phi:threshold=2',
+    `=1+1:x=${MARKUP_INJECTION_STRING}`,
   ]);
-  expect(text).not.toContain('▸');
+  expect(blocks.at(-1).text).toContain('1 configuration is excluded for suspecting peers most of the time');
 });
 
 test('the CSV has a line for each setting, with its bounds and without formulas', async () => {
@@ -189,24 +159,19 @@ test('writes no chart if no setting can be compared', async () => {
   );
   const files = await curveFiles(buildTestCurveResult(blind));
   expect(Object.keys(files)).toEqual(['stdout', 'tune.json', 'tune.csv', 'tune.html']);
-  expect(files['stdout']).toContain('No configuration can be compared.');
-  expect(files['tune.html']).toContain('No configuration can be compared.');
+  expect(files['stdout']).toContain('No configuration can be compared on a test.');
+  expect(files['tune.html']).toContain('No configuration can be compared on a test.');
 });
 
 describeInChromium((open) => {
   const page = async (given: CurveResult, scheme: 'light' | 'dark' = 'light') =>
     open((await curveFiles(given))['tune.html']!, scheme);
 
-  test('draws both charts of each trace without console messages or requests', async () => {
+  test('draws the chart of each trace without console messages or requests', async () => {
     const { page: shown, problems } = await page(buildTestCurveResult(first, second), 'dark');
-    expect(await shown.locator('.chart svg').count()).toBe(4);
-    expect(await shown.locator('h2').allInnerTexts()).toEqual([
-      'a test',
-      'another',
-      'Limitations',
-      'About this report',
-    ]);
-    expect(await shown.locator('.note.warning').count()).toBe(4);
+    expect(await shown.locator('.chart svg:visible').count()).toBe(2);
+    expect(await shown.locator('section > h2').allInnerTexts()).toEqual(['a test', 'another']);
+    expect(await shown.locator('.note.warning').count()).toBe(2);
     expect(await shown.locator('dd', { hasText: 'CC0-1.0' }).count()).toBe(1);
     expect(await shown.locator('tbody th, td', { hasText: MARKUP_INJECTION_STRING }).count()).toBeGreaterThan(
       0,

@@ -19,6 +19,7 @@ import {
   formatDurationExact,
   formatDurationSpaced,
 } from '../../../base/util/format-time.ts';
+import { flatlineCommandPrefix } from '../../../base/util/host.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import { predictFigures } from '../../../catalogue/systems/model/figures.ts';
@@ -64,6 +65,7 @@ export function buildSettingsToleranceReport(
       formatUsingDefaultsNotice(result.settingsFile),
       [formatRegionVerdict(result, system), formatTitle(result, system)].filter(Boolean).join(' '),
     ),
+    subject: `${system.title}, calculated from the settings alone`,
     files: buildReportFileNames('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
@@ -117,7 +119,8 @@ function buildNextStep(result: SettingsAnalysisResult, system: System): ReportBl
     { ...result, system: system.writtenPath ?? result.system },
     'week.fltrace',
   );
-  return [createTextBlock(`For a recommendation: flatline ${record}, then flatline ${tune}`)];
+  const lines = [record, tune].map((command) => ({ text: `${flatlineCommandPrefix()} ${command}` }));
+  return [createTextBlock('For a recommendation, record a week, and evaluate it:'), { kind: 'code', lines }];
 }
 
 function buildRedeliveryBlocks({ note }: System): ReportBlock[] {

@@ -105,5 +105,5 @@ export function formatOptionLabel(
   const shown = (isUnique ? [main] : names).map((name) =>
     formatSystemSettingValue(system, name, option.values[name]!),
   );
-  return `${shown.join(', ')}${isCurrentOption(option) ? ' (current)' : ''}`;
+  return shown.join(', ');
 }

@@ -1,4 +1,5 @@
 /** The table of `flatline tune` without a trace: what each setting survives. It has no budget, and names no winner. */
+
 import { PHONE_CHART_WIDTH_PX } from '../../../../reports/charts/theme.ts';
 import {
   buildReportFileNames,
@@ -8,20 +9,23 @@ import {
   defineTextColumn,
   type Report,
   type ReportBlock,
+  type TableCell,
 } from '../../../../reports/model.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { formatHeartbeatRhythm } from '../../../base/model/exchange.ts';
 import { formatDurationCoarse, formatDurationSpaced } from '../../../base/util/format-time.ts';
-import { formatList, pluralize } from '../../../base/util/text.ts';
+import { pluralize } from '../../../base/util/text.ts';
 import { formatPercent } from '../../../base/util/units.ts';
-import type {
-  ComparedSetting,
-  FalsePositivesAtLoss,
-  SettingsComparison,
-} from '../../../judge/tuning/settings-result.ts';
-import { buildLossChart, MIN_SHOWN_PER_DAY } from './charts/loss.ts';
+import type { ComparedSetting, SettingsComparison } from '../../../judge/tuning/settings-result.ts';
+import { buildLossChart } from './loss-chart.ts';
+import { describeTrade, formatNumber, formatRateAtLoss } from './trade.ts';
 
-type Row = readonly [head: string, cell: (setting: ComparedSetting) => string | undefined];
+/** `merit` is higher for the better setting, and undefined if the figure cannot be compared. */
+type Row = readonly [
+  head: string,
+  cell: (setting: ComparedSetting) => string | undefined,
+  merit?: (setting: ComparedSetting) => number | undefined,
+];
 
 const SETTINGS_PER_TABLE = 4;
 
@@ -29,13 +33,16 @@ export function buildSettingsComparisonReport(result: SettingsComparison): Repor
   const { settings, flatline } = result;
   const warnings = settings.flatMap(({ name, warnings: own }) => own.map((text) => `${name}: ${text}`));
   const legend = settings.map((setting) => [setting.name, describeSetting(setting)] as const);
+  const trade = settings.length > 1 ? describeTrade(settings[0]!, settings.at(-1)!) : undefined;
   const blocks: ReportBlock[] = [
+    ...(trade?.rest === undefined ? [] : [createTextBlock(trade.rest)]),
     { kind: 'facts', facts: legend },
     ...buildSurvivalBlocks(result),
     ...warnings.map((text) => createTextBlock(text, 'warning')),
   ];
   return {
-    title: `What ${settings.length > 1 ? 'each' : 'this'} setting survives`,
+    title: trade?.headline ?? 'What this setting survives',
+    subject: `${pluralize(result.nodes.toLocaleString('en'), 'node')}, calculated from the settings alone`,
     files: buildReportFileNames('tune'),
     facts: [['flatline', flatline]],
     sections: [{ blocks }],
@@ -53,7 +60,7 @@ export function buildSurvivalBlocks(result: SettingsComparison): ReportBlock[] {
         [
           defineTextColumn(`for ${pluralize(nodes.toLocaleString('en'), 'node')}`, ([head]) => head),
           ...shown.map((setting) =>
-            defineNumberColumn<Row>(setting.name, ([, cell]) => cell(setting) ?? '–'),
+            defineNumberColumn<Row>(setting.name, (row) => buildCell(row, setting, settings)),
           ),
         ],
       ),
@@ -70,22 +77,37 @@ export function buildSurvivalBlocks(result: SettingsComparison): ReportBlock[] {
   const bursts = settings.some(({ falsePositives }) => falsePositives.length > 0)
     ? ' Bursts and pauses cause far more false positives than this independent loss.'
     : '';
+  const chart: ReportBlock = {
+    kind: 'chart',
+    title: 'False positives against loss',
+    caption: 'Lower is better. Rates below one in a century are left out.',
+    spec: () => buildLossChart(settings),
+    narrow: () => buildLossChart(settings, PHONE_CHART_WIDTH_PX),
+  };
   return [
+    ...(chart.spec() ? [chart] : []),
     ...tables,
-    ...(settings.length > 1 ? [createTextBlock(describeTrade(settings[0]!, settings.at(-1)!))] : []),
     createTextBlock(
       `Each fault comes alone, at the worst moment, on a link with ${link}.${tcp}${bursts}`,
       'aside',
     ),
     ...caveats,
-    {
-      kind: 'chart',
-      title: 'False positives against loss',
-      caption: 'Lower is better. Rates below one in a century are left out.',
-      spec: () => buildLossChart(settings),
-      narrow: () => buildLossChart(settings, PHONE_CHART_WIDTH_PX),
-    },
   ];
+}
+
+/** Marks the best value of a row, unless all read the same. */
+function buildCell(
+  [, format, merit]: Row,
+  setting: ComparedSetting,
+  all: readonly ComparedSetting[],
+): TableCell {
+  const text = format(setting) ?? '–';
+  const merits = all.map((other) => merit?.(other) ?? Number.NaN);
+  const best = all[merits.indexOf(Math.max(...merits))];
+  return {
+    text,
+    best: best !== undefined && text === format(best) && all.some((other) => format(other) !== text),
+  };
 }
 
 function describeSetting(setting: ComparedSetting): string {
@@ -98,29 +120,66 @@ function describeSetting(setting: ComparedSetting): string {
 function listRows({ losses, settings }: SettingsComparison): Row[] {
   const hasProbation = settings.some(({ recovery }) => recovery && recovery.heartbeats > 1);
   return [
-    ['detection, mean', ({ detection }) => formatDurationSpaced(detection.mean)],
-    ['detection, worst', ({ detection }) => formatDurationSpaced(detection.worst)],
-    ['failover, mean', (setting) => formatFailover(setting, setting.meanFailover)],
-    ['failover, worst', (setting) => formatFailover(setting, setting.failover)],
+    [
+      'detection, mean',
+      ({ detection }) => formatDurationSpaced(detection.mean),
+      ({ detection }) => -detection.mean,
+    ],
+    [
+      'detection, worst',
+      ({ detection }) => formatDurationSpaced(detection.worst),
+      ({ detection }) => -detection.worst,
+    ],
+    [
+      'failover, mean',
+      (setting) => formatFailover(setting, setting.meanFailover),
+      ({ meanFailover, election }) =>
+        election?.succeeds === 'never' ? undefined : meanFailover && -meanFailover,
+    ],
+    [
+      'failover, worst',
+      (setting) => formatFailover(setting, setting.failover),
+      ({ failover, election }) =>
+        election && election.succeeds !== 'always' ? undefined : failover && -failover,
+    ],
     [
       'recovery, worst',
       ({ recovery }) => (hasProbation && recovery ? formatDurationSpaced(recovery.worst) : undefined),
+      ({ recovery }) => recovery && -recovery.worst,
     ],
-    ['tolerated pause', ({ pause, atMost }) => formatLowerBound(pause, atMost)],
-    ['tolerated outage, datagrams', ({ outage, atMost }) => formatLowerBound(outage.oneshot, atMost)],
-    ['tolerated outage, TCP', ({ outage, atMost }) => formatLowerBound(outage.stream, atMost)],
-    ['tolerated downtime of the store', ({ refusal }) => formatTolerance(refusal)],
+    [
+      'tolerated pause',
+      ({ pause, atMost }) => formatLowerBound(pause, atMost),
+      ({ pause, atMost }) => (atMost ? undefined : pause),
+    ],
+    [
+      'tolerated outage, datagrams',
+      ({ outage, atMost }) => formatLowerBound(outage.oneshot, atMost),
+      ({ outage, atMost }) => (atMost ? undefined : outage.oneshot),
+    ],
+    [
+      'tolerated outage, TCP',
+      ({ outage, atMost }) => formatLowerBound(outage.stream, atMost),
+      ({ outage, atMost }) => (atMost ? undefined : outage.stream),
+    ],
+    ['tolerated downtime of the store', ({ refusal }) => formatTolerance(refusal), ({ refusal }) => refusal],
     [
       'tolerated round trip',
       ({ toleratedRoundTrip: time, atMost }) => (time === 'any' ? time : formatLowerBound(time, atMost)),
+      ({ toleratedRoundTrip: time, atMost }) => (atMost ? undefined : time === 'any' ? Infinity : time),
     ],
     ['tolerated round trip, election', ({ election }) => formatTolerance(election?.toleratedRoundTrip)],
-    ['tolerated losses in a row', formatLosses],
-    ['messages per second', ({ messagesPerSecond }) => formatNumber(messagesPerSecond, 3)],
+    ['tolerated losses in a row', formatLosses, ({ losses }) => losses],
+    [
+      'messages per second',
+      ({ messagesPerSecond }) => formatNumber(messagesPerSecond, 3),
+      ({ messagesPerSecond }) => -messagesPerSecond,
+    ],
     ...losses.map(
       (loss, i): Row => [
         `false positives, ${formatPercent(loss)} loss`,
-        ({ falsePositives }) => falsePositives[i] && formatRate(falsePositives[i]),
+        ({ falsePositives }) => falsePositives[i] && formatRateAtLoss(falsePositives[i]),
+        ({ falsePositives }) => falsePositives[i] && -falsePositives[i].perDay,
       ],
     ),
   ];
@@ -144,65 +203,8 @@ function formatFailover({ election }: ComparedSetting, time: Ms | undefined): st
 
 function formatLosses({ losses, tie, nearTie }: ComparedSetting): string | undefined {
   if (losses === undefined) return undefined;
-  if (tie) return `${losses} (tie)`;
-  return nearTie === undefined ? String(losses) : `${losses} (near tie)`;
-}
-
-function formatNumber(value: number, digits = 2): string {
-  return value.toLocaleString('en', { maximumSignificantDigits: digits });
-}
-
-function formatRate({ perDay, accuracy }: FalsePositivesAtLoss): string {
-  if (perDay < MIN_SHOWN_PER_DAY) return '< 0.01/year';
-  const prefix = { exact: '', 'at most': '≤ ', about: '≈ ' }[accuracy];
-  return perDay >= 1 ? `${prefix}${formatNumber(perDay)}/day` : `${prefix}${formatNumber(365 * perDay)}/year`;
-}
-
-/** Says what a setting gains and gives up against an earlier one. */
-function describeTrade(old: ComparedSetting, next: ComparedSetting): string {
-  const gains: string[] = [];
-  const costs: string[] = [];
-  const compare = (
-    getMerit: (setting: ComparedSetting) => number | undefined,
-    describe: (size: number, isGain: boolean) => string,
-  ): void => {
-    const before = getMerit(old);
-    const after = getMerit(next);
-    if (before === undefined || after === undefined) return;
-    const size = Math.abs(after - before);
-    if (size > 0.001 * Math.abs(before))
-      (after > before ? gains : costs).push(describe(size, after > before));
-  };
-  compare(
-    ({ expiresWithoutFault }) => Number(!expiresWithoutFault),
-    (_, isGain) => `${isGain ? 'no longer ' : ''}suspects live nodes without a fault`,
-  );
-  // A lower bound does not tell which pause is longer.
-  compare(
-    ({ pause, atMost }) => (old.atMost || next.atMost ? old.atMost && atMost?.pause : pause),
-    (size, isGain) =>
-      `${next.atMost ? 'may tolerate' : 'tolerates'} ${formatDurationSpaced(size)} ${isGain ? 'more' : 'less'} of a pause`,
-  );
-  compare(
-    ({ losses }) => losses,
-    (size, isGain) => `survives ${pluralize(size, `${isGain ? 'more' : 'fewer'} lost heartbeat`)}`,
-  );
-  compare(
-    ({ detection }) => -Number(detection.mean.toPrecision(3)),
-    (size, isGain) =>
-      `detects a crash ${formatDurationSpaced(size)} ${isGain ? 'sooner' : 'later'} on average`,
-  );
-  if ([old, next].some(({ recovery }) => recovery && recovery.heartbeats > 1))
-    compare(
-      ({ recovery }) => recovery && -recovery.worst,
-      (size, isGain) => `restores trust ${formatDurationSpaced(size)} ${isGain ? 'sooner' : 'later'}`,
-    );
-  compare(
-    ({ messagesPerSecond }) => -messagesPerSecond,
-    () => `sends ${formatNumber(next.messagesPerSecond / old.messagesPerSecond)} times the messages`,
-  );
-  const clauses = [gains, costs].filter((list) => list.length > 0).map((list) => formatList(list));
-  return `Going from ${old.name} to ${next.name} ${clauses.join(', but ') || 'changes neither detection nor the tolerated pause'}.`;
+  if (tie) return `${losses} (borderline)`;
+  return nearTie === undefined ? String(losses) : `${losses} (nearly borderline)`;
 }
 
 const WHY_UNCALCULATED = {

@@ -5,9 +5,13 @@
 import type { Result } from '../../../../harness/base/result.ts';
 import { pluralize } from '../../../../harness/base/util/text.ts';
 import { isChaosRun } from '../../../findings/chaos.ts';
-import { renderFactList, renderHtmlBlocks, renderSection } from '../../../html/blocks.ts';
+import {
+  renderFactList,
+  renderHtmlBlocks,
+  renderResponsiveTable,
+  renderSection,
+} from '../../../html/blocks.ts';
 import { type Html, html } from '../../../html/markup.ts';
-import { renderResponsiveTable } from '../../../html/run/stacked.ts';
 import type { Report, ReportBlock, TableBlock } from '../../../model.ts';
 import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from '../../../sections/chaos.ts';
 import { buildCombinedAcceptanceSections } from '../../../sections/known-failures.ts';
@@ -74,6 +78,7 @@ async function renderRemarks(blocks: readonly ReportBlock[]): Promise<Html> {
 
 function renderTableSection(heading: string, tables: readonly TableBlock[]): Html | false {
   return (
-    tables.length > 0 && html`<section><h2>${heading}</h2>${tables.map(renderResponsiveTable)}</section>`
+    tables.length > 0 &&
+    html`<section><h2>${heading}</h2>${tables.map((table) => renderResponsiveTable(table))}</section>`
   );
 }

@@ -4,8 +4,8 @@ import {
   computePanelLayout,
   DEFAULT_CHART_WIDTH_PX,
   VEGA_THEME_CONFIG,
-} from '../../../../../reports/charts/theme.ts';
-import type { ComparedSetting } from '../../../../judge/tuning/settings-result.ts';
+} from '../../../../reports/charts/theme.ts';
+import type { ComparedSetting } from '../../../judge/tuning/settings-result.ts';
 
 /** Below one false positive in a century, other causes decide the rate, so a figure would only mislead. */
 export const MIN_SHOWN_PER_DAY = 0.01 / 365;
@@ -20,13 +20,13 @@ export function buildLossChart(
     ),
   );
   if (values.length === 0) return undefined;
-  const { width: length, height } = computePanelLayout(1, width, 0.3);
+  const { width: length, height } = computePanelLayout(1, width, 0.2);
   const bySetting = { field: 'name', type: 'nominal', title: null, sort: null } as const;
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
     description: 'False positives per day against packet loss, for each setting; lower is better.',
     width: length,
-    height: Math.max(height, 220),
+    height: Math.max(height, 180),
     data: { values },
     mark: { type: 'line', point: { size: 60 } },
     encoding: {

@@ -3,8 +3,7 @@
  * with 16 digits. A layer that belongs only to some false-positive budgets also gets the CSS classes that
  * show or hide it.
  */
-import { ID_DESCRIPTION_SEPARATOR } from '../../charts/tradeoff/marks.ts';
-import { budgetVisibilityClasses } from './budget.ts';
+import { ID_DESCRIPTION_SEPARATOR } from '../charts/tradeoff/marks.ts';
 
 /**
  * Matches the `<g>` element of one layer of a Vega chart, whose children all have the same style. A regular
@@ -100,4 +99,9 @@ function toPathData({ tag, attributes, x, y }: SvgElement): string {
     if ('MLA'.includes(command)) numbers.splice(-2, 2, numbers.at(-2)! + x, numbers.at(-1)! + y);
     return command + numbers.map((number) => Number(number.toFixed(1))).join();
   });
+}
+
+/** Returns the CSS classes that make an element visible only while one of the given budgets is selected. */
+export function budgetVisibilityClasses(...indexes: readonly number[]): string {
+  return ['per-budget', ...indexes.map((index) => `b${index}`)].join(' ');
 }

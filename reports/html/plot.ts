@@ -1,9 +1,9 @@
 /** Renders the layers of a trade-off chart as inline SVG. */
-import { renderChartToSvg } from '../../charts/draw.ts';
-import { VEGA_THEME_CONFIG } from '../../charts/theme.ts';
-import type { PlotSize } from '../../charts/tradeoff/model.ts';
-import { Html } from '../markup.ts';
+import { renderChartToSvg } from '../charts/draw.ts';
+import { VEGA_THEME_CONFIG } from '../charts/theme.ts';
+import type { PlotSize } from '../charts/tradeoff/model.ts';
 import { compactSvg } from './compact-svg.ts';
+import { Html } from './markup.ts';
 
 export interface PlotMargins {
   readonly left: number;

@@ -1,0 +1,117 @@
+/** Converts settings that were replayed on a trace to the trade-off chart of a run. */
+
+import { DEFAULT_CHART_WIDTH_PX } from '../../../../reports/charts/theme.ts';
+import type { MeasuredLine, TradeoffPoint } from '../../../../reports/charts/tradeoff/model.ts';
+import { buildStandaloneTradeoffChart } from '../../../../reports/charts/tradeoff/sheet.ts';
+import type { ReportBlock } from '../../../../reports/model.ts';
+import {
+  convertHourlyEstimate,
+  formatFalsePositiveRate,
+  formatRateValue,
+} from '../../../../reports/wording/quantities.ts';
+import { formatMeasuredSeconds } from '../../../base/util/format-time.ts';
+import { convertHourlyRate, type RateUnit } from '../../../base/util/rate.ts';
+import { isEligibleForParetoFront } from '../../../judge/tuning/frontier.ts';
+import type {
+  ConfigurationReplayResult,
+  DetectorCurve,
+  TargetVerdict,
+} from '../../../judge/tuning/result.ts';
+import { parseTarget } from '../../../judge/tuning/targets.ts';
+import type { RankedSetting } from './ranking.ts';
+
+/** More curves would be hard to tell apart. The tables have all. */
+const MAX_CURVES = 6;
+
+interface TraceChart {
+  /** The settings that get a marker, the most important first. Only their detectors get a curve. */
+  readonly settings: readonly RankedSetting[];
+  /** Without curves, a line joins the markers. */
+  readonly curves?: readonly DetectorCurve[];
+  /** Says where the curves were measured, if the markers were not. */
+  readonly curveScope?: string;
+  /** The false positives per link-hour at which the chart draws a line, with the line's name. */
+  readonly limit: { readonly name: 'target' | 'budget'; readonly perHour: number } | undefined;
+  readonly unit: RateUnit;
+  readonly statistic?: 'mean' | 'p50';
+  readonly file: string;
+}
+
+/** Returns no block if no setting detects crashes. */
+export function buildTraceChart(chart: TraceChart): ReportBlock[] {
+  const { curves, curveScope, limit, unit, statistic = 'mean', file } = chart;
+  const timed = chart.settings.filter(({ point }) => point.detection[statistic]);
+  const detectors = [...new Set(timed.map(({ point }) => point.detector))].slice(0, MAX_CURVES);
+  const settings = timed.filter(({ point }) => detectors.includes(point.detector));
+  if (settings.length === 0) return [];
+  const toPoint = ({ point, mark, name = point.spec }: RankedSetting): TradeoffPoint => {
+    const time = point.detection[statistic]!;
+    const values = {
+      x: formatMeasuredSeconds(time),
+      y: `${formatFalsePositiveRate(point.rate, unit)} per link-${unit}`,
+    };
+    const id = mark === 'current' ? `${name} (current)` : name;
+    const curve = point.detector;
+    const position = { x: { value: time / 1000 }, y: convertHourlyEstimate(point.rate, unit) };
+    return {
+      id,
+      name: id,
+      subject: curve,
+      curve,
+      ...position,
+      values,
+      description: `${id}: ${values.x}, ${values.y}`,
+    };
+  };
+  const lines = (curves ? detectors : []).map((detector): MeasuredLine => {
+    const points = curves!.filter((curve) => curve.detector === detector).flatMap((curve) => curve.points);
+    const corners = listFastestSteps(points).map((point) => {
+      const { x, y, description } = toPoint({ point });
+      return { x: x.value!, y, description: [description, curveScope].filter(Boolean).join(', ') };
+    });
+    return { curve: detector, corners };
+  });
+  const chosen = settings.filter(({ mark }) => mark === 'winner').map(toPoint);
+  const budget = limit && { budget: convertHourlyRate(limit.perHour, unit) };
+  const view = {
+    ...budget,
+    ...(limit && {
+      budgetCaption: `${limit.name}: ${formatRateValue(limit.perHour, unit)} per link-${unit}`,
+    }),
+    choices: chosen.map(({ id }) => ({ id })),
+    highlighted: chosen.map(({ curve }) => curve),
+  };
+  const tradeoff = {
+    title: '',
+    xTitle: `${statistic} detection time`,
+    yTitle: `false positives per link-${unit}`,
+    data: { points: settings.map(toPoint), lines, views: [view], ...budget },
+  };
+  const scope = curveScope === undefined ? '' : `, ${curveScope}. Markers are the rows of the table`;
+  return [
+    {
+      kind: 'chart',
+      title: 'Detection time against false positives',
+      caption: `Lower left is better. ${curves ? `Lines have each detector’s best settings${scope}. Band and bars` : 'Bars'}: 95% CI.`,
+      tradeoff,
+      spec: () => buildStandaloneTradeoffChart([tradeoff], DEFAULT_CHART_WIDTH_PX),
+      file,
+    },
+  ];
+}
+
+/** Returns the settings with fewer false positives than any of a lower mean detection time. */
+function listFastestSteps(points: readonly ConfigurationReplayResult[]): ConfigurationReplayResult[] {
+  const steps: ConfigurationReplayResult[] = [];
+  const timed = points.filter((point) => point.detection.mean && isEligibleForParetoFront(point, 'p50'));
+  for (const point of timed.sort((a, b) => a.detection.mean! - b.detection.mean!))
+    if (point.falsePositives < (steps.at(-1)?.falsePositives ?? Infinity)) steps.push(point);
+  return steps;
+}
+
+export function findRateTarget(verdicts: readonly TargetVerdict[]): TraceChart['limit'] {
+  const limit = verdicts
+    .map(({ target, clusterLinks }) => parseTarget(target, clusterLinks))
+    .find(({ metric, value }) => metric === 'false_positive_rate' && value > 0);
+  return limit && { name: 'target', perHour: limit.value };
+}
