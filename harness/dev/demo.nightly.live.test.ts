@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { CAN_CLONE, cloneWorkingTree } from './testing/clone.ts';
-import { followSteps, isCommandStep, README_STEPS, runCommand } from './testing/new-user.ts';
+import { isCommandStep, README_STEPS, runCommand, runSetupCommand } from './testing/new-user.ts';
 import { createTestFolder } from './testing/projects.ts';
 
 const OPTIONS = { skip: !CAN_CLONE, timeout: 900_000 };
@@ -12,19 +12,15 @@ test('the demo repeats its settings live, and the first example runs', OPTIONS, 
   const clone = join(createTestFolder(), 'flatline');
   await cloneWorkingTree(clone);
   // Skip the README's `npm test` step, because `.ci/run` runs it.
-  const [demo, ...steps] = README_STEPS.inClone.filter((step) => !isCommandStep(step, 'npm test'));
+  const [demo] = README_STEPS.inClone.filter((step) => !isCommandStep(step, 'npm test'));
   // What npm prints ends with the command of the script.
   const [, printed] = (await runCommand(demo, clone)).split(/^> .* run --suite production$/m);
   expect(printed).toContain(
     'Best within 1 false positive per link-day: akka and phi, which tie, with a heartbeat every 1 s.',
   );
   expect(printed.trim().split('\n').length).toBeLessThanOrEqual(30);
-  // The README draws its figure from the latest run, which must therefore be the demo.
-  const example = steps.find((step) => isCommandStep(step, 'npx flatline run'));
-  await followSteps(
-    steps.filter((step) => step !== example),
-    clone,
-  );
+  const figure = /`(report --figure [^`]+)`/.exec(readFileSync(join(clone, 'README.md'), 'utf8'))[1];
+  await runSetupCommand(`npx flatline ${figure}`, clone);
   const { scenarios, findings } = JSON.parse(
     readFileSync(join(clone, '.flatline/latest/result.json'), 'utf8'),
   );
@@ -39,5 +35,13 @@ test('the demo repeats its settings live, and the first example runs', OPTIONS, 
     isHarsher: true,
   });
   expect(existsSync(join(clone, '.flatline/latest/report.html'))).toBe(true);
-  await followSteps([example], clone);
+  const page = readFileSync(join(clone, '.flatline/latest/report.html'), 'utf8');
+  const verdicts = [...page.matchAll(/<title>([^<]*)\. Ruled out ([^<]*)<\/title>/g)];
+  expect(verdicts.length).toBeGreaterThan(10);
+  for (const [, figures, verdict] of verdicts) {
+    // The only figure on the worst links is the bound that decided, and it is not under the budget of 1.
+    expect(figures).not.toMatch(/ on n\d/);
+    expect(verdict).toMatch(/^by (these|the separate tuning) trials: /);
+    expect(Number(/(?:over|at least) ([\d.]+) per/.exec(verdict)?.[1] ?? 1)).toBeGreaterThanOrEqual(1);
+  }
 });

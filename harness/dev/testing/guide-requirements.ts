@@ -275,18 +275,6 @@ const RECIPES: readonly RecipeEntry[] = [
     },
   ],
   [
-    'README.md',
-    '--threshold "false_positive_rate',
-    async (recipe) => {
-      const requirements = { '< 1/day': erringPerHour(1 / 24, 0.02, { timeout: 75_000 }) };
-      const command = splitShellArguments(recipe.text.replace(/^\$ npx flatline | -d \S+| +#.*/g, ''));
-      expectVerdicts(
-        await runCommand(recipe, [...command, '-d', ...listDetectors(recipe, requirements)]),
-        requirements,
-      );
-    },
-  ],
-  [
     'docs/getting-started.md',
     '# scenarios/gc.yaml',
     withDetectors({
@@ -446,10 +434,11 @@ const RECIPES: readonly RecipeEntry[] = [
 const EXEMPT_RECIPES = [
   // These commands search for a configuration, so they choose their own subjects.
   ['docs/getting-started.md', '--simulate --fit'],
-  ['README.md', 'tune db1.fltrace -d fixed'],
   ['docs/detectors.md', '--simulate --fit'],
   ['docs/run.md', '--simulate --fit'],
   ['docs/timeout.md', 'tune db1.fltrace -d fixed'],
+  // The walkthrough runs this gate live.
+  ['README.md', '--observe 20s'],
   // `outage` measures a running cluster in real time.
   ['docs/outage.md', '--max 10s'],
 ] as const;
@@ -463,7 +452,6 @@ const SLOW_MARKERS = [
   '--budget 1/h',
   '--system akka',
   '--network db1.fltrace',
-  '--threshold "false_positive_rate',
   '# scenarios/gc.yaml',
   '# scenarios/workers.yaml',
   '# half-open.yaml',

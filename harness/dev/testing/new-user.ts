@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { writeExamplePingLog } from './example-ping-log.ts';
 import { elideOutputLikeGuide } from './guides.ts';
 import { writeTestFiles } from './projects.ts';
 import { type CommandStep, readWalkthroughSteps, type WalkthroughStep } from './walkthrough.ts';
@@ -80,7 +79,6 @@ function replaceInFile(cwd: string, path: string, before: string, after: string)
 export async function followSteps(steps: readonly WalkthroughStep[], cwd: string): Promise<void> {
   expect(steps).not.toEqual([]);
   for (const step of steps) {
-    if (isCommandStep(step, 'npx flatline trace import ping.log')) writeExamplePingLog(cwd);
     if (step.kind === 'command') await runCommand(step, cwd);
     else if (step.kind === 'file') writeTestFiles(cwd, { [step.path]: step.content });
     else replaceInFile(cwd, step.path, step.before, step.after);
