@@ -77,3 +77,11 @@ test.each([
   const text = table('time,status', (_, at) => `${stamp(at)},up`);
   await expect(importLogText(text, { columns })).rejects.toMatchObject({ code });
 });
+
+test('the days of a spreadsheet are refused, without a hint to read them as seconds', async () => {
+  const text = table(
+    'time,status',
+    (ok, at) => `${(46_094.4 + at / 86_400_000).toFixed(10)},${ok ? 'up' : 'down'}`,
+  );
+  await expect(importLogText(text)).rejects.toThrow('look like the days of a spreadsheet');
+});

@@ -6,6 +6,9 @@ import type { LineFieldParser, TimeUnit } from '../lines.ts';
 import type { LogTimestampParser } from '../log-clock.ts';
 import { findUnitInName } from '../names.ts';
 
+/** Spreadsheets count days since 1900, so that this century has five digits before a long fraction. */
+const SPREADSHEET_DATE = /^[45]\d{4}[.,]\d{7,}$/;
+
 const SECOND_MICROS = 1_000_000;
 const TIME_OF_DAY = /\d:\d\d/;
 /** The unit of a Unix time, by the number of its whole digits. */
@@ -44,6 +47,13 @@ export class TimeColumn {
     const flag = unixUnit && mayHaveLatency ? undefined : job.options.unit;
     this.unit = flag ?? findUnitInName(name) ?? unixUnit;
     this.takesUnitFlag = flag !== undefined;
+    if (
+      this.unit === undefined &&
+      texts.filter((text) => SPREADSHEET_DATE.test(text)).length > texts.length / 2
+    )
+      throw fields.error(`the numbers in "${name}" look like the days of a spreadsheet`, {
+        fix: 'format the column as a date with seconds, and export it again; --unit would misread it',
+      });
     if (this.unit === undefined)
       throw fields.error(`the numbers in "${name}" have neither a unit nor a date`, {
         fix: 'set the unit with --unit s, or put it in the column name, such as time_s or "time (ms)"',
