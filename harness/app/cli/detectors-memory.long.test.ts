@@ -65,3 +65,17 @@ export default defineDetector({ level: { threshold: () => 3000, create() {
 test('--allow-unbounded-memory accepts a leak', async () => {
   expect(await check('kept.push(at)', ['--allow-unbounded-memory'])).toEqual([0, []]);
 });
+
+test('a monitor may draw an ID, but not its timeout', async () => {
+  const monitor = (timeout) => `import { defineDetector } from 'flatline';
+export default defineDetector({ monitor(_, { suspect, trust }) {
+  const id = Math.random();
+  let timer;
+  return { heartbeat() { clearTimeout(timer); timer = setTimeout(suspect, ${timeout}); trust(); } };
+} });`;
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'id.mjs': monitor('3500'), 'timeout.mjs': monitor('3500 + 1000 * id') });
+  const check = (file) => flatline(['detectors', 'check', file, '--interval', '1s'], { cwd });
+  expect((await check('./id.mjs')).exitCode).toBe(0);
+  expect((await check('./timeout.mjs')).exitCode).toBe(64);
+});
