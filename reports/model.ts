@@ -148,6 +148,8 @@ export interface TableCell {
 export interface TableBlock extends Importance {
   readonly kind: 'table';
   readonly title?: string;
+  /** Set if the table belongs to the line above it, so that a terminal leaves no gap. */
+  readonly continues?: true;
   /** The table's columns. The first column names the rows. */
   readonly columns: readonly TableColumn[];
   /** The table's rows, the most important first. */

@@ -158,8 +158,8 @@ export function findReference(
   winner: ConfigurationSummary,
   group: ScenarioGroup,
 ): ConfigurationSummary | undefined {
-  const current = listCurrentSettings(group);
-  if (current.length > 0) return current.find(({ label }) => label !== winner.label);
+  const current = listCurrentSettings(group).find(({ label }) => label !== winner.label);
+  if (current) return current;
   const advantage = findAdvantage(
     decide(group).winners.map(({ label }) => label),
     group,

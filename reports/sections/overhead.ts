@@ -4,6 +4,7 @@
  */
 
 import type { DetectorOverhead, MeasuredOverhead } from '../../harness/base/measured.ts';
+import { unique } from '../../harness/base/stats/arrays.ts';
 import {
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
@@ -12,7 +13,7 @@ import { priceConfiguration, priceRowPerNode } from '../../harness/judge/scoring
 import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
 import type { ColumnDefinition, LabelledValue, ReportBlock } from '../model.ts';
-import { createTextBlock } from '../model.ts';
+import { buildTable, createTextBlock, defineNumberColumn, defineTextColumn } from '../model.ts';
 import {
   formatByteRate,
   formatByteSize,
@@ -45,7 +46,7 @@ function findWithSharedTraffic({
   return configurations.find(({ traffic }) => traffic?.per === 'link');
 }
 
-/** States the traffic per link, and the CPU time and memory of each row of the table. */
+/** States the traffic per link, and the CPU time and memory of each row: in a table, unless all rows are alike. */
 export function buildOverheadLine(
   group: ScenarioGroup,
   measured: MeasuredOverhead | undefined,
@@ -53,18 +54,29 @@ export function buildOverheadLine(
   const configuration = findWithSharedTraffic(group);
   const rows = selectConfigurationsForTable(group);
   const isTried = rows.some((row) => !row.cluster && findCosts(row, measured));
-  const describe = (key: CostKey, format: (value: number) => string): string => {
-    const byValue = Map.groupBy(rows, (row) => formatCost(row, measured, key, format) ?? 'not measured');
-    const listNames = (sharing: readonly ConfigurationSummary[]): string =>
-      byValue.size > 1 ? ` (${sharing.map(({ name }) => name).join(', ')})` : '';
-    return [...byValue].map(([value, sharing]) => value + listNames(sharing)).join(', ');
-  };
-  const costs = `CPU per heartbeat: ${describe('cpuPerHeartbeat', formatCpuTime)}. Memory per peer: ${describe('memoryPerPeer', formatByteSize)}.`;
+  const formatCpu = (row: ConfigurationSummary): string =>
+    formatCost(row, measured, 'cpuPerHeartbeat', formatCpuTime) ?? NOT_MEASURED;
+  const formatMemory = (row: ConfigurationSummary): string =>
+    formatCost(row, measured, 'memoryPerPeer', formatByteSize) ?? NOT_MEASURED;
+  const costs = unique(
+    rows.map((row) => `Memory: ${formatMemory(row)}. CPU per heartbeat: ${formatCpu(row)}.`),
+  );
+  const sentences = [
+    ...(configuration ? [`Overhead per link: ${formatLinkTraffic(configuration)}.`] : []),
+    ...(isTried && costs.length === 1 ? costs : []),
+  ];
+  const table = buildTable(rows, [
+    defineTextColumn('overhead of', ({ name }) => name),
+    defineNumberColumn('memory per peer', formatMemory),
+    defineNumberColumn('CPU per heartbeat', formatCpu),
+  ]);
   return [
-    ...(configuration ? [createTextBlock(`Overhead per link: ${formatLinkTraffic(configuration)}.`)] : []),
-    ...(isTried ? [createTextBlock(costs)] : []),
+    ...(sentences.length > 0 ? [createTextBlock(sentences.join(' '))] : []),
+    ...(isTried && costs.length > 1 ? [{ ...table, continues: true as const }] : []),
   ];
 }
+
+const NOT_MEASURED = 'not measured';
 
 type CostKey = 'memoryPerPeer' | 'cpuPerHeartbeat';
 

@@ -14,6 +14,7 @@ import { groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import { buildHeartbeatIntervalPoints, describeSweepTrafficAxis } from '../charts/tradeoff/data.ts';
 import { describeFindings } from '../findings/index.ts';
 import { buildOverheadLine, buildTrafficFacts } from '../sections/overhead.ts';
+import { renderPlainText } from '../terminal.ts';
 import { formatPrice } from './traffic-price.ts';
 
 function buildSweep(transport: Transport, per: Traffic['per']): Result {
@@ -80,13 +81,15 @@ test('counts the fragments of a large heartbeat, and nothing for a silent link',
 });
 
 test.each([
-  [2, 'under 100 ns.'],
-  [1, 'under 100 ns (fixed 1s), not measured (fixed 2s).'],
-  [0, 'not measured.'],
-])('with the CPU time of %d of 2 detectors, the overhead line says "%s"', (count, text) => {
+  [2, 'Memory: not measured. CPU per heartbeat: under 100 ns.'],
+  [1, 'fixed 1s not measured under 100 ns fixed 2s not measured not measured'],
+  [0, 'CPU per heartbeat: not measured.'],
+])('with the CPU time of %d of 2 detectors, the overhead says "%s"', (count, text) => {
   const [group] = groupScenarios(buildSweep('oneshot', 'link').scenarios);
   const detectors = group.configurations.map(({ label }, i) =>
     i < count ? { label, cpuPerHeartbeat: { value: 50 } } : { label, notMeasured: 'it took too long' },
   );
-  expect(buildOverheadLine(group, { detectors })[1].text).toContain(`CPU per heartbeat: ${text}`);
+  expect(renderPlainText(buildOverheadLine(group, { detectors }).at(-1)).replace(/\s+/g, ' ')).toContain(
+    text,
+  );
 });

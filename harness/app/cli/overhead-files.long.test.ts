@@ -175,3 +175,11 @@ test('shards leave the measurement to the merged run', async () => {
   await flatline(['merge', 'shard-1', 'shard-2', '-o', 'out'], { cwd });
   expect(measuredIn(cwd)[0]!.cpuPerHeartbeat!.value).toBeGreaterThan(0);
 });
+
+test('overhead.csv has the traffic of the report, beside that of the run’s own transport', async () => {
+  const cwd = project();
+  const { stdout } = await simulate(cwd, FIXED);
+  const [{ traffic_B_per_s: traffic, traffic_basis: basis, wire_B_per_s: wire }] = linesIn(cwd);
+  expect(stdout).toContain(`${Math.round(traffic)} B/s ${basis}`);
+  expect([basis, wire / traffic]).toEqual(['over UDP', expect.closeTo(496 / 92)]);
+});

@@ -189,3 +189,21 @@ test('runs whose lengths shorten their trials differently are compared', async (
   const { stdout, stderr } = await flatline(['compare', '5m', '20m'], { cwd });
   expect(stdout, stderr).toContain('unpaired');
 });
+
+test('a saved scenario names the detector by a relative path, and still runs once it is moved', async () => {
+  const cwd = createTestFolder();
+  const detector = `import { defineDetector } from 'flatline';
+export default defineDetector({ params: { timeout: '3s' }, create: ({ timeout }) => ({ heartbeat: (at) => at + timeout }) });`;
+  writeTestFiles(cwd, { 'mine.mjs': detector });
+  const flags = '--simulate 1m --jobs 1';
+  const { stdout } = await flatline(
+    toArgs(`run -d ./mine.mjs:timeout=3s|4s --interval 1s --fault loss:2% ${flags}`),
+    { cwd },
+  );
+  expect(stdout).toContain('mine 3s (current)');
+  const saved = readFileSync(join(cwd, '.flatline/latest/scenario.yaml'), 'utf8');
+  expect(saved).toContain('- ./mine.mjs:timeout=3s|4s');
+  writeTestFiles(cwd, { 'scenarios/saved.yaml': saved });
+  const again = await flatline(toArgs(`run ./scenarios/saved.yaml ${flags}`), { cwd });
+  expect([again.exitCode, again.stdout.includes('mine 4s')]).toEqual([0, true]);
+});

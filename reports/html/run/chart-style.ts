@@ -2,12 +2,12 @@
 import { RULED_OUT_OPACITY } from '../../charts/tradeoff/ruled-out.ts';
 
 const headlineCss = `
-main:has(.charts) h1,.sections h1{font-size:clamp(20px,2.1vw,25px);line-height:1.18;max-width:none;padding-top:10px;text-wrap:pretty}
-main:has(.charts) h1.long,.sections h1.long{font-size:clamp(18px,1.9vw,22px)}
+main:has(.charts) h1{font-size:clamp(20px,2.1vw,25px);line-height:1.18;max-width:none;padding-top:10px;text-wrap:pretty}
+main:has(.charts) h1.long{font-size:clamp(18px,1.9vw,22px)}
 main:has(.charts) .lead{font-size:15px;line-height:1.4;margin-top:4px;max-width:none}
 main:has(.charts) .stats{margin-top:18px}main:has(.charts) .passed{margin-top:8px}main:has(.charts) .checks{padding-top:28px}
 .choice .title{margin-top:10px;font-size:18px;line-height:1.25;font-weight:650;overflow-wrap:anywhere}.choice .aside{margin-top:4px}
-.price{display:flex;flex-wrap:wrap;gap:2px 28px;margin-top:4px;font-size:14px;line-height:1.3;color:var(--soft)}.price dt{font-size:12px}.price b{color:var(--text)}.price dd{overflow-wrap:anywhere}
+.price{display:flex;flex-wrap:wrap;gap:2px 28px;margin-top:4px;overflow-wrap:anywhere;font-size:14px;line-height:1.3;color:var(--soft)}.price dt{font-size:12px}.price b{color:var(--text)}
 .conditions{margin-top:8px;max-width:none;font-size:14px;line-height:1.4;color:var(--soft);overflow-wrap:anywhere}
 .answer+.charts,.passed+.charts{padding-top:8px}.checks+.charts,.ranking~.charts{padding-top:40px}
 `;

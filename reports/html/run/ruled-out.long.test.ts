@@ -9,11 +9,13 @@ const html = await htmlOf(
   withFindings({ ...buildTimeoutRun(), scenarios: [await buildLossyLinkScenario()] }),
 );
 const STEP =
-  /^fixed timeout=2[\d.]+m?s to [\d.]+m?s: .* on n1\b.* Ruled out: over the budget on the worst links$/;
+  /^fixed timeout=2[\d.]+m?s to [\d.]+m?s: .* Ruled out by these trials: at least 3 per link-hour on its worst links$/;
 
 test('without scripts, the tooltips say what is ruled out', () => {
   const titles = [...html.matchAll(/<title>([^<]*)/g)].map(([, text]) => text);
-  expect(titles).toContainEqual(expect.stringMatching(/^fixed timeout=20.* Ruled out: over the budget/));
+  expect(titles).toContainEqual(
+    expect.stringMatching(/^fixed timeout=20.* Ruled out by these trials: at least 3 /),
+  );
 });
 
 describeInChromium((openPage) => {

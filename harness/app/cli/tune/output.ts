@@ -9,7 +9,7 @@ import type { Report } from '../../../../reports/model.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { EXIT_CODES, type ExitCode } from '../../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../../base/util/files.ts';
-import { formatDuration } from '../../../base/util/format-time.ts';
+import { formatDuration, formatDurationExact } from '../../../base/util/format-time.ts';
 import { formatReadableJson } from '../../../base/util/readable-json.ts';
 import type { LogAnalysisResult, TuneResult } from '../../../judge/tuning/result.ts';
 import type { TuneOptions } from '../../api/tune.ts';
@@ -28,8 +28,16 @@ export interface TuneOutputOptions {
 export async function showTradeoffCurves(options: TuneOptions, output: TuneOutputOptions): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
   const { buildTradeoffCurveReport } = await import('../../../operations/tune/reports/curves.ts');
+  const { detectors = [], from = [], interval, warmup } = options;
+  const others = [
+    ...from.flatMap((current) => ['--from', String(current)]),
+    ...(interval === undefined
+      ? []
+      : ['--interval', typeof interval === 'number' ? formatDurationExact(interval) : interval]),
+    ...(warmup === undefined ? [] : ['--warmup', String(warmup)]),
+  ];
   await publishTuneReport(
-    buildTradeoffCurveReport(await tuneFromTraces(options)),
+    buildTradeoffCurveReport(await tuneFromTraces(options), { detectors: detectors.map(String), others }),
     ['json', 'csv', 'html'],
     output,
   );

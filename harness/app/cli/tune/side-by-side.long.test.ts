@@ -109,7 +109,7 @@ test('the text speaks of independent loss only beside its rates', async () => {
 
 test('a parameter that only one setting has is named', async () => {
   const { text } = await tune('-d fixed:30s fixed:30s,check=15s --interval 10s');
-  expect(text).toContain('Going from default to check=15s detects a crash 7.5 s later');
+  expect(text).toMatch(/Going from default to check=15s cuts false .*, but detects a crash 7.5 s later/);
 });
 
 test('a stream has no figures for datagrams', async () => {
@@ -175,6 +175,6 @@ test('each model says who watches whom, and what it was held to', async () => {
 
 test('the time to recover is shown if one heartbeat does not restore trust', async () => {
   const { text } = await tune('-d missed:3,rise=1|3 --interval 10s');
-  expect(text).toContain('recovery, worst 10 s 30 s');
+  expect(text).toContain('recovery, worst 10 s * 30 s');
   expect((await tune('-d missed:3 --interval 10s')).text).not.toContain('recovery');
 });

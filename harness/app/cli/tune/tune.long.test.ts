@@ -20,8 +20,9 @@ describe('flatline tune without --target', () => {
     const args = ['tune', 'small.fltrace', '-d', 'fixed', 'chen', '--from', 'fixed:timeout=1s'];
     const first = await flatline(args, { cwd });
     expect(first.exitCode, first.stderr).toBe(0);
-    expect(first.stdout).toMatch(/^small$/m);
-    expect(first.stdout).toMatch(/^ +▸ fixed:timeout=1s, /m);
+    expect(first.stdout).toMatch(/^small allows detection in /);
+    expect(first.stdout).toMatch(/^> fixed:timeout=1s \(current\) /m);
+    expect(first.stdout).toMatch(/tune small.fltrace -d (fixed|chen) --from fixed:timeout=1s --target/);
     for (const file of ['tune.html', 'tune.csv', 'tune.json', 'tune.svg']) {
       expect(existsSync(join(cwd, '.flatline', 'tune', file)), file).toBe(true);
     }
@@ -202,7 +203,7 @@ describe('flatline tune --target', () => {
       { cwd },
     );
     expect(exitCode, stderr).toBe(1);
-    expect(stdout).toMatch(/▸ \S+ +\(current\)/);
+    expect(stdout).toMatch(/^> \S+ \(current\)/m);
     expect(stdout).toMatch(/^Change timeout 45s → \S+\.$/m);
     expect(existsSync(join(cwd, '.flatline', 'tune', 'tune.html'))).toBe(true);
   });
@@ -210,7 +211,7 @@ describe('flatline tune --target', () => {
   // The trace is long enough to bound the median, but not the p99.
   test.each([
     ['p(50)', 0, /^Keep system:celery/m],
-    ['p(99)', 2, /^Too little data .* needs 3 days/m],
+    ['p(99)', 2, /^Too little data .* needs\s3 days/m],
   ])('keeps a setting only if the trace proves its %s', async (quantile, expectedExitCode, headline) => {
     const cwd = createTestFolder();
     traceIn(cwd, 30_000);
@@ -294,8 +295,8 @@ describe('flatline tune --target', () => {
       { cwd },
     );
     expect(exitCode, stderr).toBe(0);
-    expect(stdout).toMatch(/^Change to fixed:timeout=\S+\.$/m);
-    expect(stdout).toMatch(/^tested on +june: 1 sender, heartbeats every 30s/m);
+    expect(stdout).toMatch(/^Use fixed:timeout=\S+\.$/m);
+    expect(stdout).toMatch(/^Based on june: 29 h of 1 sender, a heartbeat every 30s/m);
   });
 
   test('exits with 3 if every setting breaks a target, and replaces earlier reports', async () => {

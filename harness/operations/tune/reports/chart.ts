@@ -40,7 +40,19 @@ interface TraceChart {
 /** Returns no block if no setting detects crashes. */
 export function buildTraceChart(chart: TraceChart): ReportBlock[] {
   const { curves, curveScope, limit, unit, statistic = 'mean', file } = chart;
-  const timed = chart.settings.filter(({ point }) => point.detection[statistic]);
+  // Without a setting to mark, each curve shows its calmest one.
+  const calmest = (): RankedSetting[] =>
+    [
+      ...Map.groupBy(
+        (curves ?? []).flatMap(({ points }) => points),
+        ({ detector }) => detector,
+      ).values(),
+    ]
+      .flatMap((points) => listFastestSteps(points).slice(-1))
+      .map((point) => ({ point }));
+  const timed = (chart.settings.length > 0 ? chart.settings : calmest()).filter(
+    ({ point }) => point.detection[statistic],
+  );
   const detectors = [...new Set(timed.map(({ point }) => point.detector))].slice(0, MAX_CURVES);
   const settings = timed.filter(({ point }) => detectors.includes(point.detector));
   if (settings.length === 0) return [];

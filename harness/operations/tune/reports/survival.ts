@@ -179,7 +179,11 @@ function listRows({ losses, settings }: SettingsComparison): Row[] {
       (loss, i): Row => [
         `false positives, ${formatPercent(loss)} loss`,
         ({ falsePositives }) => falsePositives[i] && formatRateAtLoss(falsePositives[i]),
-        ({ falsePositives }) => falsePositives[i] && -falsePositives[i].perDay,
+        // An upper bound says nothing against another one.
+        ({ falsePositives }) =>
+          settings.every((other) => other.falsePositives[i]?.accuracy === 'at most')
+            ? undefined
+            : falsePositives[i] && -falsePositives[i].perDay,
       ],
     ),
   ];
