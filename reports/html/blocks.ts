@@ -138,7 +138,7 @@ export function renderResponsiveTable(table: TableBlock, level: 3 | 4 = 3): Html
  * Renders a table with its title and notes. With `labelsCells`, each cell repeats its column heading in a
  * `data-head` attribute. Phones show that heading above the cell (see run/stacked.ts).
  */
-export function renderHtmlTable(
+function renderHtmlTable(
   { title, columns, rows, notes = [] }: TableBlock,
   level: 3 | 4,
   { labelsCells = false } = {},

@@ -76,7 +76,7 @@ function replaceInFile(cwd: string, path: string, before: string, after: string)
   writeTestFiles(cwd, { [path]: text.replace(before, after) });
 }
 
-export async function followSteps(steps: readonly WalkthroughStep[], cwd: string): Promise<void> {
+async function followSteps(steps: readonly WalkthroughStep[], cwd: string): Promise<void> {
   expect(steps).not.toEqual([]);
   for (const step of steps) {
     if (step.kind === 'command') await runCommand(step, cwd);

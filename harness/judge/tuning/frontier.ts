@@ -111,7 +111,7 @@ export interface TraceParetoFronts {
   readonly leftOut: number;
 }
 
-export interface DetectorParetoFront {
+interface DetectorParetoFront {
   readonly detector: string;
   /** A display name that is unique among the detectors. */
   readonly name: string;
