@@ -28,7 +28,10 @@ export function buildReview(
   const fromScreen = selectEssentials([
     ...(answer === undefined ? [] : [createTextBlock(conclusion, verdict)]),
     ...omitShownContent(belowTitle, [heading]),
-    ...head.map((block) => (block.kind === 'table' ? narrowTable(block) : block)),
+    // The details have the figures of a table that only continues a line.
+    ...head
+      .filter((block) => block.kind !== 'table' || !block.continues)
+      .map((block) => (block.kind === 'table' ? narrowTable(block) : block)),
     ...(answer === undefined ? aboveTitle : aboveTitle.map(closeEvidence)),
   ]);
   const page = [...fromScreen, ...omitShownContent(additions, fromScreen)];
