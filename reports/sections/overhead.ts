@@ -72,7 +72,9 @@ export function buildOverheadLine(
   ]);
   return [
     ...(sentences.length > 0 ? [createTextBlock(sentences.join(' '))] : []),
-    ...(isTried && costs.length > 1 ? [{ ...table, continues: true as const }] : []),
+    ...(isTried && costs.length > 1
+      ? [{ ...table, ...(configuration && { continues: true as const }) }]
+      : []),
   ];
 }
 
