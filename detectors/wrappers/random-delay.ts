@@ -12,6 +12,12 @@ import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 /** Multiples of this step spread evenly over [0, 1), and apart from the golden ratio that samples heartbeats. */
 const QUANTILE_STEP = Math.SQRT2 - 1;
 
+/** Gives the same number as `% 1`, which would take a fifth of a backtest. */
+function stepQuantile(quantile: number): number {
+  const sum = quantile + QUANTILE_STEP;
+  return sum - Math.floor(sum);
+}
+
 /**
  * Models systems whose timeout is random, or that learn of it at a random time. Successive delays follow a
  * low-discrepancy sequence from `DetectorContext.phase`, so the same heartbeats give the same deadlines.
@@ -37,7 +43,7 @@ export default defineWrapper<DelayQuantiles>({
   wrap: (inner, distribution, { phase = 0 }) => {
     let quantile = phase;
     return withAdjustedDeadline(inner, (deadline) => {
-      quantile = (quantile + QUANTILE_STEP) % 1;
+      quantile = stepQuantile(quantile);
       return deadline + delayAt(distribution, quantile);
     });
   },
@@ -61,7 +67,7 @@ export const keptDelayWrapper = defineWrapper<number>({
     return withAdjustedDeadline(inner, (deadline, at, previous) => {
       outlasted = at >= previous ? 0 : Math.max(outlasted, at - undelayed);
       undelayed = deadline;
-      quantile = (quantile + QUANTILE_STEP) % 1;
+      quantile = stepQuantile(quantile);
       return deadline + outlasted + quantile * (longest - outlasted);
     });
   },
