@@ -5,8 +5,8 @@ import { sharedPageScript as commonScript } from './script.ts';
 import { sharedPageCss } from './style.ts';
 
 export function renderHtmlDocument(title: string, body: Html, pageCss = '', pageScript = ''): string {
-  // Indentation and comments would add 2 kB to every page.
-  const script = (commonScript + pageScript).replace(/^ +(?:\/\/.*\n)?/gm, '');
+  // Indentation, comments and line breaks would add 2 kB to every page.
+  const script = (commonScript + pageScript).replace(/^ +(?:\/\/.*\n)?|(?<=[;{])\n+/gm, '');
   const hash = createHash('sha256').update(script).digest('base64');
   const policy = `default-src 'none'; script-src 'sha256-${hash}'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>

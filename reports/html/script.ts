@@ -91,6 +91,8 @@ export const sharedPageScript = `(() => {
   const applyChoices = () => {
     for (const [name, value] of choices)
       for (const button of listButtons(name)) if (button.value === value) button.checked = true;
+    const headline = [...document.querySelectorAll('.choice h1')].find((h1) => h1.checkVisibility());
+    if (headline) document.title = headline.textContent + ' · flatline';
     if (!select) return;
     select.value = [...select.options].find(({ text }) => text === choices.get('today'))?.value ?? '';
     showAdvice();

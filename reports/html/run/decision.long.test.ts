@@ -191,6 +191,7 @@ describeInChromium((openPage) => {
         await page.getByRole('radio', { name: String(budget), exact: true }).check();
         const winner = `fixed ${1 + budgetIndex + intervalIndex}s`;
         expect(await read('h1')).toMatch(new RegExp(`^Best at ${interval}: ${winner}`));
+        expect(await page.title()).toBe(`${await read('h1')} · flatline`);
         expect(listNames(await read('.alone [font-weight="700"] text'))).toEqual([winner]);
         expect(await read('.ranking .winner th')).toBe(winner);
         expect(await read('.links tbody th')).toContain(`every ${interval}${winner}`);
