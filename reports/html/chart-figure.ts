@@ -18,10 +18,10 @@ const VARIANT_WIDTHS = { full: 1120, main: 680, phone: 350 } as const;
 type Variant = keyof typeof VARIANT_WIDTHS;
 
 /**
- * The main chart's height in pixels. With the headline and a table of eight rows, it fits a screen 900 pixels
+ * The main chart's height in pixels. With the headline, the price and eight rows, it fits a screen 900 pixels
  * high.
  */
-const MAIN_HEIGHT = 344;
+const MAIN_HEIGHT = 312;
 /** The height of a chart with a single point. */
 const SHORT_HEIGHT = 200;
 /** The height of a chart that needs room for the labels of many detectors. */

@@ -65,9 +65,9 @@ function compactGroup(classes: string, elements: readonly SvgElement[]): string 
   if (!first) return '';
   const budgets = [...classes.matchAll(/(?<=[ _]b)\d+(?=_)/g)].map(Number);
   const visibility = budgets.length > 0 ? ` class="${budgetVisibilityClasses(...budgets)}"` : '';
-  // The page defines all CSS variables, so the fallback colours can be removed.
+  // The page defines all CSS variables, so the fallback colours can be removed. A width of 1 is SVG's default.
   const style = [...first.attributes]
-    .filter(([name]) => STYLE_ATTRIBUTE.test(name))
+    .filter(([name, value]) => STYLE_ATTRIBUTE.test(name) && !(name === 'stroke-width' && value === '1'))
     .map(([name, value]) => ` ${name}="${value.replace(/, #\w+\)/, ')')}"`);
   const attributes = visibility + style.join('');
   if (first.tag === 'text') return `<g${attributes}>${elements.map(serializeText).join('')}</g>`;
