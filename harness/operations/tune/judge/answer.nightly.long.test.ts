@@ -69,8 +69,9 @@ test.each(Object.entries(systems))(
     const { options, interval } = evaluateSystemSettings(describeDefaultModel(name, system, today));
     expect(options.filter(({ changes }) => Object.keys(changes).length === 0)).toHaveLength(1);
     const counts = options.flatMap(({ falsePositives }) => falsePositives['outages'] ?? []);
-    // No timer bounds a refutation by gossip, so such a system has no calculated count.
-    expect(counts).toHaveLength(predictFigures(system).atMost ? 0 : options.length);
+    // No timer bounds a refutation by gossip, and no fault decides how long a task runs.
+    const isUncounted = predictFigures(system).atMost || options[0]!.survives === undefined;
+    expect(counts).toHaveLength(isUncounted ? 0 : options.length);
     const times = options.map(({ takeover }) => takeover.longest);
     // TCP retransmits at growing intervals, so a slightly longer timeout does not always reduce false
     // positives.
