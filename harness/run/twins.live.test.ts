@@ -7,11 +7,11 @@ import { createTestFolder, writeTestFiles } from '../dev/testing/projects.ts';
 
 const MONITORS = new URL('../dev/testing/subjects/monitors.js', import.meta.url).pathname;
 
-/** The timeout is far above the delays of a busy host. */
+/** The timeout is far above the delays of a busy host. At this interval, a kill may take 25 ms. */
 function createProject(trials = 1) {
   const cwd = createTestFolder();
   writeTestFiles(cwd, {
-    'gate.yaml': `heartbeat: { interval: 200ms }
+    'gate.yaml': `heartbeat: { interval: 500ms }
 topology: { shape: star, senders: 2 }
 warmup: 1s
 duration: 3s

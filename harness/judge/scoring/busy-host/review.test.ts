@@ -124,6 +124,34 @@ test.for([
   expect(reviewed.verdicts).toEqual([verdict]);
 });
 
+describe('a kill that takes 15 ms, at an interval of 200 ms', () => {
+  const crash = (node, at) => ({ fault: 'crash', node, at, exact: true });
+  const gate = (faults, thresholds = { detection_time: 'p(99) < 3s' }) => ({
+    ...CALM,
+    heartbeat: { interval: '200ms' },
+    topology: { shape: 'star', senders: 2 },
+    phases: [{ ...CALM.phases[0], faults }],
+    thresholds,
+  });
+  const slowFirstKill = { began: ({ from }) => [from, from + (from < 20_000 ? 15 : 1)] };
+  const findRepeat = async (scenario, timeout = '2s') =>
+    (await review(scenario, [timeout], slowFirstKill)).repeat;
+
+  test('repeats the trial if it was the only crash', async () => {
+    expect(await findRepeat(gate([crash('n1', '5s')]))).toBe('no crash was timed precisely');
+  });
+
+  test('repeats nothing if another crash is precise, or no check needs one', async () => {
+    expect(await findRepeat(gate([crash('n1', '5s'), crash('n2', '30s')]))).toBeUndefined();
+    expect(await findRepeat(gate([crash('n1', '5s')], CALM.thresholds))).toBeUndefined();
+  });
+
+  test('does not discard a failure', async () => {
+    const thresholds = { detection_time: 'p(99) < 3s', false_positives: '<= 0' };
+    expect(await findRepeat(gate([crash('n1', '5s')], thresholds), '100ms')).toBeUndefined();
+  });
+});
+
 test('no delay excuses a timeout that is shorter than the interval', async () => {
   const end = { hostDelays: [{ ...STALL, from: 0, until: 60_000 }] };
   expect(await review(CALM, ['900ms'], { end })).toMatchObject({ repeat: undefined, verdicts: ['fail'] });
