@@ -18,20 +18,23 @@ const GUARD = {
   pollPeriod: 100 as Ms,
   maxBlockedTime: 1000 as Ms,
 };
-/** flatline's own code may be saving results, so it gets this much more. A busy machine does not use that up. */
-const MAX_OWN_CPU_MS: Ms = 600;
+/** How many polls must find a user's code before it counts as the cause. One could find even a fast detector. */
+const MIN_POLLS_IN_USER_CODE = 5;
 const MAX_STACK_FRAMES = 200;
 /** The module in which flatline waits for an external program. */
 const PROGRAM_PIPE = '/program-pipe.';
 
-/** Call it only after adding listeners for `STOP_SIGNALS`, which then no longer end the process by default. */
-export function guardSignals(exit: () => never): void {
-  let cpuTimeWhenFound: Ms | undefined;
+/**
+ * Call it only after adding listeners for `STOP_SIGNALS`, which then no longer end the process by default.
+ * @param hasWorkToFinish Whether flatline's own code has something to save or to clean up. However long that
+ * takes, only a second signal cuts it short.
+ */
+export function guardSignals(hasWorkToFinish: () => boolean, exit: () => never): void {
+  let pollsInUserCode = 0;
   Object.defineProperty(globalThis, Symbol.for(GUARD.handlerKey), {
-    value(): void {
-      const cpuTime = process.threadCpuUsage().user / 1000;
-      cpuTimeWhenFound ??= cpuTime;
-      if (cpuTime - cpuTimeWhenFound < MAX_OWN_CPU_MS && !isInUserCode()) return;
+    value(signalCount: number): void {
+      if (isInUserCode()) pollsInUserCode++;
+      if (hasWorkToFinish() && signalCount === 1 && pollsInUserCode < MIN_POLLS_IN_USER_CODE) return;
       // Node.js would go on to say that it waits for a debugger.
       process.once('exit', () => closeSync(2));
       exit();
@@ -46,7 +49,7 @@ export function guardSignals(exit: () => never): void {
   // Without the thread, signals are still handled whenever the event loop turns.
   thread.on('error', () => undefined);
   thread.on('message', () => {
-    cpuTimeWhenFound = undefined;
+    pollsInUserCode = 0;
     thread.postMessage('awake');
   });
   thread.unref();
@@ -66,13 +69,14 @@ function listenInThread(load: NodeJS.Require): void {
   const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
   const { signals, handlerKey, pollPeriod, maxBlockedTime } = workerData as typeof GUARD;
   let blockedTime: Ms = 0;
+  let signalCount = 0;
   const poll = (): void => {
     if (blockedTime === 0) parentPort!.postMessage('ping');
     blockedTime += pollPeriod;
     if (blockedTime <= maxBlockedTime) return;
     const session = new (process.getBuiltinModule('node:inspector').Session)();
     session.connectToMainThread();
-    session.post('Runtime.evaluate', { expression: `this[Symbol.for('${handlerKey}')]()` });
+    session.post('Runtime.evaluate', { expression: `this[Symbol.for('${handlerKey}')](${signalCount})` });
     session.disconnect();
   };
   parentPort!.on('message', () => {
@@ -80,6 +84,10 @@ function listenInThread(load: NodeJS.Require): void {
   });
   // Node.js connects signals to `process` only in the main thread.
   process.on('newListener', load('internal/process/signal').startListeningIfSignal);
-  const signalled = signals.map((signal) => new Promise((resolve) => process.on(signal, resolve)));
-  void Promise.race(signalled).then(() => setInterval(poll, pollPeriod));
+  for (const signal of signals) {
+    process.on(signal, () => {
+      signalCount++;
+      if (signalCount === 1) setInterval(poll, pollPeriod);
+    });
+  }
 }
