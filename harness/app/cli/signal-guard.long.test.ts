@@ -1,4 +1,4 @@
-/** Tests signals that arrive while the main thread is blocked in flatline's own work, as it is in a large report. */
+/** Tests signals that arrive while the main thread is blocked in a run, which has results to save. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,8 +9,8 @@ import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts'
 /** Runs a scenario, and calls `beforeReport` where it loads the HTML reporter. */
 async function runWithSlowReport(beforeReport: string) {
   const cwd = createTestFolder();
-  // Code in node_modules counts as a library of flatline, and not as a detector.
-  const preload = 'node_modules/slow/index.mjs';
+  // Code in one of flatline's dependencies counts as its own.
+  const preload = 'node_modules/piscina/slow.mjs';
   writeTestFiles(cwd, {
     [preload]: `import { registerHooks } from 'node:module';
     function compute(ms) {
@@ -46,3 +46,25 @@ test('a second Ctrl-C ends a report that would never finish', async () => {
     },
   );
 });
+
+test.each(['blocking.mjs', 'node_modules/blocking/index.mjs'])(
+  'one signal ends a run that a detector in %s blocks',
+  async (file) => {
+    const cwd = createTestFolder();
+    writeTestFiles(cwd, {
+      [file]: `import { existsSync } from 'node:fs';
+      import { defineDetector } from 'flatline';
+      function heartbeat(at) {
+        // Before the run has begun, there is nothing to save, and a signal ends any code.
+        if (!existsSync('out/runs')) return at + 500;
+        process.kill(process.pid, 'SIGTERM');
+        for (;;);
+      }
+      export default defineDetector({ name: 'blocking', create: () => ({ heartbeat }) });`,
+    });
+    const args = ['run', 'crash', '-d', `./${file}`, '--simulate', '-j', '1', '-o', 'out'];
+    const { exitCode, stderr } = await spawnFlatline(args, { cwd, timeout: 60_000 });
+    expect(exitCode).toBe(130);
+    expect(stderr).toContain('[interrupted]');
+  },
+);

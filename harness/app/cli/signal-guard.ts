@@ -3,11 +3,12 @@
  * listens too. If the main thread stays blocked after a signal, the inspector calls a handler on top of its code.
  */
 import { closeSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getCallSites } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import type { Ms } from '../../base/model/cluster.ts';
-import { packageRoot } from '../../base/util/host.ts';
+import { flatlineDependencies, packageRoot } from '../../base/util/host.ts';
 
 export const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
@@ -21,6 +22,8 @@ const GUARD = {
 /** How many polls must find a user's code before it counts as the cause. One could find even a fast detector. */
 const MIN_POLLS_IN_USER_CODE = 5;
 const MAX_STACK_FRAMES = 200;
+/** Other folders of a clone can hold a user's detector. */
+const OWN_FOLDERS = ['dist', 'harness', 'detectors', 'reports', 'node_modules'];
 /** The module in which flatline waits for an external program. */
 const PROGRAM_PIPE = '/program-pipe.';
 
@@ -56,12 +59,17 @@ export function guardSignals(hasWorkToFinish: () => boolean, exit: () => never):
 }
 
 function isInUserCode(): boolean {
-  const root = `${pathToFileURL(packageRoot())}/`;
-  const isOwn = (script: string): boolean =>
-    script.startsWith(root)
-      ? !script.includes(PROGRAM_PIPE)
-      : /^$|^node:|[\\/]node_modules[\\/]/.test(script);
-  return !getCallSites(MAX_STACK_FRAMES).every(({ scriptName }) => isOwn(scriptName));
+  const root = pathToFileURL(packageRoot()).href;
+  const scripts = getCallSites(MAX_STACK_FRAMES)
+    .map(({ scriptName }) => scriptName)
+    .filter((script) => script !== '' && !script.startsWith('node:'));
+  if (scripts.some((script) => script.includes(PROGRAM_PIPE))) return true;
+  // The outermost of the other scripts is the one that flatline has called. CommonJS modules are named by path.
+  const called = scripts
+    .map((script) => (isAbsolute(script) ? pathToFileURL(script).href : script))
+    .findLast((url) => !OWN_FOLDERS.some((folder) => url.startsWith(`${root}/${folder}/`)));
+  if (called === undefined) return false;
+  return !flatlineDependencies().some((name) => called.includes(`/node_modules/${name}/`));
 }
 
 /** Runs in the thread from its source text, which starts faster than a module. It can use no outer name. */

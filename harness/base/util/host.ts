@@ -56,9 +56,17 @@ export function flatlineCommandPrefix(): string {
   return `${findPackageRunner()} flatline`;
 }
 
+function readOwnManifest(): { version: string; dependencies: Record<string, string> } {
+  return JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8'));
+}
+
 export function flatlineVersion(): string {
-  const text = readFileSync(join(packageRoot(), 'package.json'), 'utf8');
-  return (JSON.parse(text) as { version: string }).version;
+  return readOwnManifest().version;
+}
+
+/** Returns the names of the packages that are installed with flatline, instead of being bundled into it. */
+export function flatlineDependencies(): string[] {
+  return Object.keys(readOwnManifest().dependencies);
 }
 
 /**
