@@ -7,6 +7,7 @@ import { escapeForTerminal, escapeToSingleLine } from '../../../base/util/escape
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { flatlineVersion } from '../../../base/util/host.ts';
 import { formatPercent } from '../../../base/util/units.ts';
+import { waitForSignalHandlers } from '../../../run/cluster/simulated/turn.ts';
 import { buildModelFromFlags, formatModelFlags } from '../../../trace/generate/flags.ts';
 import { generateHeartbeats } from '../../../trace/generate/generate.ts';
 import { meanHeartbeatInterval, namedTraceModels, type TraceModel } from '../../../trace/generate/models.ts';
@@ -18,7 +19,7 @@ import {
 import type { TraceMetadata } from '../../../trace/trace.ts';
 import { createTraceWriter, type TraceWriter } from '../../../trace/write.ts';
 import { wholeNumberParser } from '../options.ts';
-import { runInterruptibly, type Terminal, yieldToEventLoop } from '../terminal.ts';
+import { runInterruptibly, type Terminal } from '../terminal.ts';
 
 const LINK = { from: 'sender', to: 'observer' };
 const HELP = `
@@ -173,7 +174,7 @@ async function writeGeneratedTrace(
       const stalls = truth.filter(({ cause }) => cause === 'stall').length;
       return { heard, lost, stalls, outages: truth.length - stalls, until };
     }
-    await yieldToEventLoop();
+    await waitForSignalHandlers();
     stop.throwIfAborted();
   }
 }

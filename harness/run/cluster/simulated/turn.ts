@@ -11,6 +11,11 @@ export function waitForNextMacrotask(): Promise<void> {
   return new Promise((resolve) => void immediately(resolve));
 }
 
+/** Resolves once the handlers of pending signals have run, which can take a whole iteration of the event loop. */
+export function waitForSignalHandlers(): Promise<void> {
+  return waitForNextMacrotask().then(waitForNextMacrotask);
+}
+
 /**
  * Resolves once the microtask queue is empty. In Node.js, this is much faster than a full iteration of the
  * event loop.
