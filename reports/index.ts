@@ -2,7 +2,9 @@
  * The registry of built-in reporters, each loaded on first use. To add a reporter, write a file like the
  * others and list it here.
  */
+
 import { relative, resolve } from 'node:path';
+import { runAsHost } from '../harness/base/side-effects/owner.ts';
 import { FlatlineError } from '../harness/base/util/errors.ts';
 import { importDefaultExport } from '../harness/base/util/modules.ts';
 import { didYouMean } from '../harness/base/util/suggest.ts';
@@ -86,7 +88,7 @@ async function importReporter(path: string): Promise<LoadedReporter> {
 }
 
 function bindRender(reporter: Reporter): Reporter['render'] {
-  return (...args) => reporter.render(...args);
+  return (...args) => runAsHost(() => reporter.render(...args));
 }
 
 function lazy(load: () => Promise<{ readonly default: Reporter }>) {

@@ -8,6 +8,8 @@ import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import type { Result } from '../../base/result.ts';
+import { containCall } from '../../base/side-effects/contain.ts';
+import { asHostCallback } from '../../base/side-effects/owner.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { restrictLoadingTo, withLoadingScope } from '../../base/util/loading/loading-scope.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
@@ -209,16 +211,20 @@ export const runOptionsSchema = z
   .partial();
 
 export function runFromOptions(options: RunOptions): Promise<RunResult> {
-  return withLoadingScope(
-    () => withSharedChildren(() => planAndRun(options)),
-    (line) => options.log?.(line),
+  return containCall(() =>
+    withLoadingScope(
+      () => withSharedChildren(() => planAndRun(options)),
+      (line) => asHostCallback(options.log)?.(line),
+    ),
   );
 }
 
 async function planAndRun(options: RunOptions): Promise<RunResult> {
   const parsed = parseApiOptions('run()', runOptionsSchema, options);
   const { simulate, thresholds, inconclusive = DEFAULT_INCONCLUSIVE_POLICY, out, name } = parsed;
-  const { scenario = [], reporters = ['html', 'csv', 'markdown'], onProgress, log, signal } = options;
+  const { scenario = [], reporters = ['html', 'csv', 'markdown'], signal } = options;
+  const log = asHostCallback(options.log);
+  const onProgress = asHostCallback(options.onProgress);
   const simulatedTime = typeof simulate === 'boolean' ? undefined : simulate;
   if (simulatedTime !== undefined && parsed.observe !== undefined)
     throw new FlatlineError('conflicting-options', 'the observation time is set twice', {

@@ -1,7 +1,9 @@
 /** Implements `tune()` without a trace, which says what each setting survives. */
+
 import * as z from 'zod';
 import type { Report } from '../../../reports/model.ts';
 import type { Ms, Transport } from '../../base/model/cluster.ts';
+import { containCall } from '../../base/side-effects/contain.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { intervalJitterSchema, percent } from '../../base/util/unit-schemas.ts';
@@ -56,7 +58,11 @@ const optionsSchema = z.strictObject({
   useDefaults: z.boolean().optional(),
 });
 
-export async function tuneSettings(options: TuneSettingsOptions): Promise<SettingsComparison> {
+export function tuneSettings(options: TuneSettingsOptions): Promise<SettingsComparison> {
+  return containCall(() => compareRequestedSettings(options));
+}
+
+async function compareRequestedSettings(options: TuneSettingsOptions): Promise<SettingsComparison> {
   const {
     system,
     settings,

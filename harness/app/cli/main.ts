@@ -1,12 +1,14 @@
 /** The top level of the CLI: selects the command, runs it, and maps every outcome to an exit code. */
 
 import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
-import { asFlatlineError, EXIT_CODES, type ExitCode } from '../../base/util/errors.ts';
+import { containProcess, containTask, hasLoadedUserCode } from '../../base/side-effects/contain.ts';
+import { exitProcess } from '../../base/side-effects/fatal.ts';
+import { asFlatlineError, EXIT_CODES, type ExitCode, FlatlineError } from '../../base/util/errors.ts';
 import { docsPagePath, flatlineVersion } from '../../base/util/host.ts';
 import { wrapHelp } from './help.ts';
 import { warnIfLatestIsOutdated } from './newer-runs.ts';
 import { warnIfSettingsRepeated, warnIfSystemFlagRepeated } from './repeated-settings.ts';
-import { createProcessTerminal, type Terminal } from './terminal.ts';
+import { createProcessTerminal, flushProcessOutput, type Terminal } from './terminal.ts';
 import { commanderUsageError, rejectFlagsAsValues, UnknownFlagError } from './usage-errors.ts';
 
 const EXIT_CODES_HELP = `
@@ -168,6 +170,18 @@ export const CLI_COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assig
   ...Object.values(COMMAND_GROUPS),
 );
 
+/** Runs the CLI as the only work of this process. */
+export async function runProcess(argv: readonly string[]): Promise<void> {
+  const terminal = createProcessTerminal();
+  containProcess();
+  const exitCode = await main(argv, terminal);
+  process.exitCode = exitCode;
+  if (!hasLoadedUserCode()) return;
+  // A detector may have left a timer or a socket open.
+  await flushProcessOutput();
+  exitProcess(exitCode);
+}
+
 /** Runs the CLI with the given arguments, and returns the exit code. */
 export async function main(argv: readonly string[], terminal = createProcessTerminal()): Promise<ExitCode> {
   terminal.args = argv;
@@ -200,12 +214,17 @@ export async function main(argv: readonly string[], terminal = createProcessTerm
     // `-v` is an alias of `--version`, as in many other programs.
     const args = argv[0] === '-v' ? ['--version'] : [...argv];
     rejectFlagsAsValues(program, args);
-    await program.parseAsync(args, { from: 'user' }).catch(async (error: unknown) => {
+    await containTask(() => program.parseAsync(args, { from: 'user' })).catch(async (error: unknown) => {
       if (!(error instanceof UnknownFlagError)) throw error;
       throw await (await import('./guessed-flags.ts')).explainUnknownFlag(error, args);
     });
     return terminal.exitCode;
   } catch (error) {
+    if (error instanceof FlatlineError && error.code === 'detector-failed') {
+      // The command may have printed this error already. It overrides a verdict, which the detector has spoilt.
+      if (terminal.exitCode === error.exit) return error.exit;
+      terminal.exitCode = EXIT_CODES.ok;
+    }
     // A CommanderError means that Commander has already printed the help or the version.
     const exit =
       error instanceof CommanderError

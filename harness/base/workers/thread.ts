@@ -1,5 +1,7 @@
 /** The entry point of a worker's threads, which run the jobs. */
+
 import { workerData } from 'node:worker_threads';
+import { containTask } from '../side-effects/contain.ts';
 import { asFlatlineError, FlatlineError } from '../util/errors.ts';
 import { decodeWorkerPayload, encodeWorkerPayload } from './packet.ts';
 import { UnpackedUserFiles, untrustedFileError } from './user-files.ts';
@@ -40,22 +42,26 @@ interface PreparedWork {
 let prepared: PreparedWork | undefined;
 
 /** Runs one job, and returns its encoded result or error. */
-export default async function compute({ kind, hash, input, piece }: WorkerThreadTask): Promise<Uint8Array> {
+export default async function compute(task: WorkerThreadTask): Promise<Uint8Array> {
   const packed = (outcome: WorkerJobOutcome): Uint8Array => encodeWorkerPayload(outcome, 'a result');
   try {
-    const name = `${kind} ${hash}`;
-    if (prepared?.name !== name) {
-      prepared?.files?.remove();
-      prepared = prepareWork(name, kind, decodeWorkerPayload(input) as WorkerInputMessage);
-    }
-    const { files } = prepared;
-    const work = await prepared.work;
-    const job = decodeWorkerPayload(Buffer.from(piece, 'base64'));
-    const value = await work(files ? files.toWorkerPaths(job) : job);
-    return packed({ value: files ? files.toRunPaths(value) : value });
+    return packed({ value: await containTask(() => runJob(task)) });
   } catch (error) {
     return packed({ failure: asFlatlineError(error).details });
   }
+}
+
+async function runJob({ kind, hash, input, piece }: WorkerThreadTask): Promise<unknown> {
+  const name = `${kind} ${hash}`;
+  if (prepared?.name !== name) {
+    prepared?.files?.remove();
+    prepared = prepareWork(name, kind, decodeWorkerPayload(input) as WorkerInputMessage);
+  }
+  const { files } = prepared;
+  const work = await prepared.work;
+  const job = decodeWorkerPayload(Buffer.from(piece, 'base64'));
+  const value = await work(files ? files.toWorkerPaths(job) : job);
+  return files ? files.toRunPaths(value) : value;
 }
 
 function prepareWork(

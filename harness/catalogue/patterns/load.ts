@@ -1,7 +1,9 @@
 /** Loads a built-in or user-defined protocol, and adds the parameters that every protocol accepts. */
+
 import { basename, extname } from 'node:path';
 import type { PatternConfiguration } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
+import { loadUserCode } from '../../base/side-effects/contain.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { importLatestModule } from '../../base/util/modules.ts';
 import { formatFrame, parseStackFrames } from '../../base/util/stack-frames.ts';
@@ -15,7 +17,9 @@ export async function loadPattern({
   file,
 }: Pick<PatternConfiguration, 'name' | 'file'>): Promise<Pattern> {
   if (file === undefined) return withTrafficParams(patterns[name]!);
-  const { default: pattern } = (await importLatestModule(file)) as { default: Pattern };
+  const { default: pattern } = (await loadUserCode(file, () => importLatestModule(file))) as {
+    default: Pattern;
+  };
   if (!isPattern(pattern)) return pattern;
   return {
     ...withTrafficParams(withArgumentChecks(pattern, file)),

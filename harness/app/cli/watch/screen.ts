@@ -2,8 +2,10 @@
  * Draws on the terminal's alternate screen. Writes are non-blocking, because a stalled terminal connection
  * must not stop the recording.
  */
+
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { ReadStream } from 'node:tty';
+import { asHostStream } from '../../../base/side-effects/printing.ts';
 
 const TTY = '/dev/tty';
 /** How often `close` retries to write the remaining output to a busy terminal before it gives up. */
@@ -101,7 +103,7 @@ export class AlternateScreen {
 
   #write(text: string): void {
     if (this.#file === undefined) {
-      process.stdout.write(text);
+      asHostStream(process.stdout).write(text);
       return;
     }
     this.#pending = Buffer.concat([this.#pending, Buffer.from(text)]);

@@ -2,6 +2,7 @@
  * The worker thread that measures one detector's CPU time and memory at the end of a run. It reuses the code
  * behind `flatline bench` and the metric `state_bytes`, with much shorter time limits.
  */
+
 import { Bench } from 'tinybench';
 import type * as detectorModule from '../../../base/detector.ts';
 import {
@@ -12,6 +13,7 @@ import {
 } from '../../../base/detector.ts';
 import type { DetectorOverhead } from '../../../base/measured.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
+import { containTask } from '../../../base/side-effects/contain.ts';
 import { findMax, findMin, median } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';
@@ -75,16 +77,20 @@ for (const stream of ['stdout', 'stderr'] as const) process[stream].write = (): 
 
 export default async function work(request: DetectorMeasurementRequest): Promise<DetectorCpuAndMemoryCost> {
   try {
-    const definition = await loadDetector(request.candidate);
-    const cpuPerHeartbeat = await measureTimePerHeartbeat(definition, request);
-    if (!cpuPerHeartbeat) return { notMeasured: TOO_SLOW_MESSAGE };
-    return {
-      cpuPerHeartbeat,
-      memoryPerPeer: await measureMemoryPerPeer(definition, request, cpuPerHeartbeat.value),
-    };
+    return await containTask(() => measureCost(request));
   } catch (error) {
     return { notMeasured: `the detector threw an error while it was measured: ${getErrorMessage(error)}` };
   }
+}
+
+async function measureCost(request: DetectorMeasurementRequest): Promise<DetectorCpuAndMemoryCost> {
+  const definition = await loadDetector(request.candidate);
+  const cpuPerHeartbeat = await measureTimePerHeartbeat(definition, request);
+  if (!cpuPerHeartbeat) return { notMeasured: TOO_SLOW_MESSAGE };
+  return {
+    cpuPerHeartbeat,
+    memoryPerPeer: await measureMemoryPerPeer(definition, request, cpuPerHeartbeat.value),
+  };
 }
 
 /**

@@ -89,7 +89,7 @@ test('a later run reuses the measurement of a file, unless the parameters differ
 test.for([
   ['throws', "throw new Error('no more')", /threw an error.*no more/],
   ['is-slow', burn(2000), /too slow/],
-  ['exits', 'process.exit(3)', /measurement failed/],
+  ['exits', 'process.exit(3)', /process\.exit\(3\) was called/],
 ] as const)('a detector that %s is not measured, and the next one is', async ([label, body, reason]) => {
   const [broken, healthy] = await measured([inFile(label, body), inFile('healthy', '')]);
   expect(broken).toEqual({ label, notMeasured: expect.stringMatching(reason) });

@@ -6,6 +6,7 @@
 import type { DeadlineSearchContext, Detector, DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
+import { containTask } from '../../../base/side-effects/contain.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { type DetectorMeasurementRequest, readSettledMemory } from '../bench/memory.ts';
@@ -67,7 +68,11 @@ interface Load {
 }
 
 /** Returns the last reading of a detector that keeps growing, or undefined if its memory levels off. */
-export default async function findUnboundedGrowth({
+export default function work(request: DetectorMeasurementRequest): Promise<MemoryGrowth | undefined> {
+  return containTask(() => findUnboundedGrowth(request));
+}
+
+async function findUnboundedGrowth({
   candidate,
   interval,
 }: DetectorMeasurementRequest): Promise<MemoryGrowth | undefined> {

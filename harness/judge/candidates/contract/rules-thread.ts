@@ -1,7 +1,9 @@
 /** The entry point of the thread in which `flatline detectors check` judges the rules. */
+
 import type { MessagePort } from 'node:worker_threads';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
+import { containTask } from '../../../base/side-effects/contain.ts';
 import { type ErrorDetails, FlatlineError } from '../../../base/util/errors.ts';
 import { CheckedDetector, type RuleVerdict } from './checked-detector.ts';
 import { judgeContractRules } from './judge-rules.ts';
@@ -25,8 +27,10 @@ export default async function judgeRules({
   progress,
 }: ContractThreadTask): Promise<ContractThreadOutcome> {
   try {
-    const detector = await CheckedDetector.load(candidate);
-    return { verdicts: judgeContractRules(detector, interval, (state) => progress.postMessage(state)) };
+    return await containTask(async () => {
+      const detector = await CheckedDetector.load(candidate);
+      return { verdicts: judgeContractRules(detector, interval, (state) => progress.postMessage(state)) };
+    });
   } catch (error) {
     if (error instanceof FlatlineError) return { failure: error.details };
     throw error;

@@ -1,14 +1,22 @@
 /** The entry point of a worker thread that simulates trials. */
+
 import { isDeepStrictEqual } from 'node:util';
+import { containTask } from '../../../base/side-effects/contain.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
 import { runSimulationTask, type SimulationTask, type TrialResultOrFailure } from './task.ts';
 
 let previousTask: Promise<unknown> = Promise.resolve();
 
 /** Runs tasks one at a time. Further tasks arrive while a task is running, and wait for their turn. */
 export default function enqueueTask(task: SimulationTask): Promise<TrialResultOrFailure[]> {
-  const outcomes = previousTask.then(() => run(task));
+  const outcomes = previousTask.then(() => containTask(() => run(task)).catch(toFailure));
   previousTask = outcomes.catch(() => undefined);
   return outcomes;
+}
+
+function toFailure(error: unknown): TrialResultOrFailure[] {
+  if (error instanceof FlatlineError) return [{ failure: error.details }];
+  throw error;
 }
 
 /**
