@@ -7,7 +7,7 @@ export const FIGURE_DESCRIPTIONS = {
   tradeoff: 'detection time against false positives',
   frontier: 'detection time against traffic',
   detection: 'share of crashes detected over time',
-  timeline: 'one observer’s suspicions of one peer over time',
+  timeline: 'faults, heartbeats and suspicions of a trial',
   cost: 'CPU time, memory and traffic of a live run',
 } as const;
 

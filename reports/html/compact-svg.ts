@@ -22,7 +22,7 @@ interface SvgElement {
   readonly y: number;
 }
 
-export function compactSvg(svg: string): string {
+export function compactSvg(svg: string, decimals = 1): string {
   const viewBox = /viewBox="[^"]*"/.exec(svg)![0];
   const origin = /<g fill="none"[^>]*( transform="[^"]*")/.exec(svg)![1];
   const marks = [...svg.matchAll(MARK_GROUP)].map((match) => {
@@ -39,6 +39,7 @@ export function compactSvg(svg: string): string {
     compactGroup(
       layer[0]!.classes,
       layer.flatMap(({ elements }) => elements),
+      decimals,
     ),
   );
   return `<svg ${viewBox} aria-hidden="true"><g fill="none"${origin}>${groups.join('')}</g></svg>`;
@@ -60,7 +61,7 @@ function parseElements(content: string, origin: { x: number; y: number }): SvgEl
   return elements.filter(({ tag, attributes }) => tag !== 'line' || attributes.has('stroke'));
 }
 
-function compactGroup(classes: string, elements: readonly SvgElement[]): string {
+function compactGroup(classes: string, elements: readonly SvgElement[], decimals: number): string {
   const [first] = elements;
   if (!first) return '';
   const budgets = [...classes.matchAll(/(?<=[ _]b)\d+(?=_)/g)].map(Number);
@@ -73,7 +74,7 @@ function compactGroup(classes: string, elements: readonly SvgElement[]): string 
   if (first.tag === 'text') return `<g${attributes}>${elements.map(serializeText).join('')}</g>`;
   if (first.attributes.has('aria-label'))
     return `<g${attributes}>${elements.map(serializeSymbol).join('')}</g>`;
-  return `<path${attributes} d="${elements.map(toPathData).join('')}"/>`;
+  return `<path${attributes} d="${elements.map((element) => toPathData(element, decimals)).join('')}"/>`;
 }
 
 function serializeText({ x, y, text }: SvgElement): string {
@@ -90,14 +91,14 @@ function serializeSymbol(element: SvgElement): string {
   return description ? `${start} data-curve="${curve}"><title>${description}</title></path>` : `${start}/>`;
 }
 
-/** Returns the path data of a `<line>` or `<path>` in plot-area coordinates, rounded to one decimal. */
-function toPathData({ tag, attributes, x, y }: SvgElement): string {
+/** Returns the path data of a `<line>` or `<path>` in plot-area coordinates. */
+function toPathData({ tag, attributes, x, y }: SvgElement, decimals = 1): string {
   const data = tag === 'line' ? `M0,0L${attributes.get('x2')},${attributes.get('y2')}` : attributes.get('d')!;
   return data.replace(/([A-DF-Za-df-z])([-+\d.,e]*)/g, (_, command: string, list: string) => {
     const numbers = list === '' ? [] : list.split(',').map(Number);
     // The last two arguments of an absolute path command are its end point.
     if ('MLA'.includes(command)) numbers.splice(-2, 2, numbers.at(-2)! + x, numbers.at(-1)! + y);
-    return command + numbers.map((number) => Number(number.toFixed(1))).join();
+    return command + numbers.map((number) => Number(number.toFixed(decimals))).join();
   });
 }
 

@@ -9,11 +9,14 @@ import { renderSectionsPage } from './blocks.ts';
 import { renderHtmlDocument } from './document.ts';
 import { buildBudgetVisibilityCss } from './run/budget.ts';
 import { chartReadoutScript } from './run/chart-readout.ts';
+import { readoutCss } from './run/chart-style.ts';
 import { formatRunPageTitle, renderRunPage } from './run/index.ts';
 import { buildIntervalVisibilityCss } from './run/interval-switch.ts';
 import { clusterSizeInputScript } from './run/overhead/nodes.ts';
 import { createRunPage } from './run/page.ts';
 import { runPageCss, sectionsPageCss } from './run/style.ts';
+import { timelineCss } from './run/timeline.ts';
+import { timelineScript } from './run/timeline-script.ts';
 
 export default defineReporter<unknown>({
   description: 'report.html: tables and charts in one self-contained file',
@@ -32,8 +35,10 @@ async function renderPage(report: Report): Promise<string> {
     );
   const { result } = report;
   const title = formatRunPageTitle(result);
-  if (isVerdictRun(result))
-    return renderHtmlDocument(title, await renderVerdictPage(report), failuresCss + verdictPageCss);
+  if (isVerdictRun(result)) {
+    const css = failuresCss + verdictPageCss + readoutCss + timelineCss;
+    return renderHtmlDocument(title, await renderVerdictPage(report), css, timelineScript);
+  }
   const run = createRunPage(result);
   const css =
     runPageCss +
@@ -44,7 +49,7 @@ async function renderPage(report: Report): Promise<string> {
     title,
     await renderRunPage(run, report),
     css,
-    clusterSizeInputScript + chartReadoutScript,
+    clusterSizeInputScript + chartReadoutScript + timelineScript,
   );
 }
 

@@ -46,7 +46,7 @@ test('loads nothing from the network and escapes names', async () => {
 });
 
 test('stays small with many settings and scenarios', async () => {
-  expect((await htmlOf(withSettings(21, 6))).length).toBeLessThan(250_000);
+  expect((await htmlOf(withSettings(21, 6))).length).toBeLessThan(270_000);
 });
 
 describeInChromium((openPage) => {
@@ -66,7 +66,7 @@ describeInChromium((openPage) => {
       'Detection time against false positives',
       'Ranking',
       'Counts and costs',
-      'A typical false positive: fixed 300ms',
+      'Timeline of the live trial',
       'Sample size and warnings',
       'All metrics',
       'This run',
@@ -129,7 +129,7 @@ describeInChromium((openPage) => {
 
   test('shows failed checks with their cause, place and command right after the answer', async () => {
     const { page, problems } = await open(withFindings(SAMPLE_RESULT_WITH_CHECKS));
-    expect(await page.locator('h2').first().innerText()).toBe('Checks that did not pass');
+    expect(await page.locator('h2').first().innerText()).toBe('Checks');
     const failed = page.locator('.checks details.fail').first();
     expect(await failed.innerText()).toMatch(
       /fail crash › fixed timeout=300ms: detection_time.*scenarios\/crash\.yaml:12:5[\s\S]*the deadline was 300ms[\s\S]*flatline run crash/,

@@ -5,11 +5,12 @@ const headlineCss = `
 main:has(.charts) h1{font-size:clamp(20px,2.1vw,25px);line-height:1.18;max-width:none;padding-top:10px;text-wrap:pretty}
 main:has(.charts) h1.long{font-size:clamp(18px,1.9vw,22px)}
 main:has(.charts) .lead{font-size:15px;line-height:1.4;margin-top:4px;max-width:none}
-main:has(.charts) .stats{margin-top:18px}main:has(.charts) .passed{margin-top:8px}main:has(.charts) .checks{padding-top:28px}
+main:has(.charts) .stats{margin-top:18px}
+.answer.gate h1{font-size:clamp(20px,2.1vw,25px);line-height:1.25;max-width:none;padding-top:20px}.checks+.timelines,.answer+.timelines{padding-top:0}
 .choice .title{margin-top:10px;font-size:18px;line-height:1.25;font-weight:650;overflow-wrap:anywhere}.choice .aside{margin-top:4px}
 .price{display:flex;flex-wrap:wrap;gap:2px 28px;margin-top:4px;overflow-wrap:anywhere;font-size:14px;line-height:1.3;color:var(--soft)}.price dt{font-size:12px}.price b{color:var(--text)}
 .conditions{margin-top:8px;max-width:none;font-size:14px;line-height:1.4;color:var(--soft);overflow-wrap:anywhere}
-.answer+.charts,.passed+.charts{padding-top:8px}.checks+.charts,.ranking~.charts{padding-top:40px}
+.answer+.charts{padding-top:8px}.checks+.charts,.timelines+.charts,.ranking~.charts{padding-top:40px}
 `;
 
 const switchesCss = `
@@ -25,6 +26,11 @@ section:not(.answer)>[data-interval]>p,.ranking .per-budget>p,.ranking [data-int
 .buttons:has(:focus-visible){outline:2px solid var(--go);outline-offset:2px}
 `;
 
+export const readoutCss = `
+.readout{position:absolute;z-index:2;width:max-content;max-width:min(100%,44em);padding:4px 8px;border:1px solid var(--mute);border-radius:6px;background:var(--paper);font-size:13px;overflow-wrap:anywhere;pointer-events:none}
+.readout:empty{opacity:0}.readout p+p{margin-top:4px}
+`;
+
 const chartRowCss = `
 .chart-row:not(.alone){max-width:680px}
 .chart-row h2,.chart-row h3{font-size:18px;line-height:1.25}.charts h2.group{margin-top:28px;font-size:22px}
@@ -36,10 +42,8 @@ const chartRowCss = `
 .charts .chart svg{width:100%;overflow:visible}
 .charts .chart svg *{pointer-events:none}.charts .chart [data-curve]{pointer-events:stroke}.charts .chart [data-setting][data-curve]{pointer-events:all}
 .charts figure{position:relative}.chart .read{stroke:var(--text);stroke-opacity:.25;stroke-width:12px;stroke-linecap:round;stroke-linejoin:round}
-.readout{position:absolute;z-index:2;width:max-content;max-width:min(100%,44em);padding:4px 8px;border:1px solid var(--mute);border-radius:6px;background:var(--paper);font-size:13px;overflow-wrap:anywhere;pointer-events:none}
 @media (pointer:coarse){.chart [data-curve]:not([data-setting],.read){stroke-width:28px}}
 .chart:focus-visible+.readout:empty{opacity:1;top:0;right:0}.chart:focus-visible+.readout:empty::before{content:"Arrow keys read the values"}
-.readout:empty{opacity:0}.readout p+p{margin-top:4px}
 .charts .chart text{paint-order:stroke;stroke:var(--paper);stroke-opacity:.8;stroke-width:3px;stroke-linejoin:round}
 .charts .phone,.alone .main{display:none}
 .charts .today-mark circle{stroke:var(--text);stroke-width:2.5}.charts .today-mark text{fill:var(--text);font-size:12px;font-weight:700}
@@ -67,6 +71,7 @@ const smallScreenCss = `
 export const chartCss: string = [
   headlineCss,
   switchesCss,
+  readoutCss,
   chartRowCss,
   scenarioPanelsCss,
   smallScreenCss,

@@ -3,14 +3,22 @@
  * documentation site also includes.
  */
 import { chartCss } from './chart-style.ts';
+import { checksCss } from './checks.ts';
 import { contentsCss } from './contents.ts';
 import { overheadCss } from './overhead/style.ts';
 import { rankingCss } from './ranking.ts';
 import { responsiveTableCss } from './stacked.ts';
+import { timelineCss } from './timeline.ts';
 
-export const runPageCss: string = [chartCss, contentsCss, overheadCss, rankingCss, responsiveTableCss].join(
-  '',
-);
+export const runPageCss: string = [
+  chartCss,
+  contentsCss,
+  overheadCss,
+  rankingCss,
+  responsiveTableCss,
+  checksCss,
+  timelineCss,
+].join('');
 
 /** A page of sections, such as that of `tune`, has the type scale, the chart and the ranking of a run. */
 export const sectionsPageCss: string = `${chartCss}${rankingCss}${responsiveTableCss}

@@ -21,10 +21,7 @@ export function concludeWithTwin(live: ScenarioResult, twin: TwinOutcome | undef
       checks: live.checks.map((check) => explainIfOpen(check, `Its twin did not finish: ${twin.why}`)),
     };
   const decide = (check: CheckResult): CheckResult => {
-    const simulated = twin.result.checks.find(
-      ({ row, condition, phase }) =>
-        row === check.row && condition === check.condition && phase === check.phase,
-    );
+    const simulated = findTwinCheck(twin.result, check);
     return simulated ? decideCheck(live, check, simulated) : check;
   };
   return {
@@ -32,6 +29,12 @@ export function concludeWithTwin(live: ScenarioResult, twin: TwinOutcome | undef
     checks: live.state === 'complete' ? live.checks.map(decide) : live.checks,
     twin: twin.result,
   };
+}
+
+export function findTwinCheck({ checks }: ScenarioResult, live: CheckResult): CheckResult | undefined {
+  return checks.find(
+    ({ row, condition, phase }) => row === live.row && condition === live.condition && phase === live.phase,
+  );
 }
 
 function decideCheck(live: ScenarioResult, check: CheckResult, simulated: CheckResult): CheckResult {
@@ -53,11 +56,11 @@ function explainIfOpen(check: CheckResult, sentence: string): CheckResult {
   return check.verdict === 'inconclusive' ? { ...check, why: `${check.why}. ${sentence}` } : check;
 }
 
-function adoptVerdict({ where, level }: CheckResult, simulated: CheckResult): CheckResult {
+function adoptVerdict({ where, level, measured: live }: CheckResult, simulated: CheckResult): CheckResult {
   if (!simulated.measured) return { ...simulated, where, level, isSimulated: true };
   // The row's metric holds the live figure.
   const { metric: _, ...measured } = simulated.measured;
-  return { ...simulated, where, level, measured, isSimulated: true };
+  return { ...simulated, where, level, measured, isSimulated: true, ...(live && { live }) };
 }
 
 /** Says why the live trials do not support the pass of their twin. */

@@ -243,7 +243,10 @@ export function buildLinkTimelines(
   return { links, linksLeftOut: ordered.length - links.length };
 }
 
-function sortByFaultCount(trial: RecordedTrial, pairs: readonly ObserverPeerPair[]): ObserverPeerPair[] {
+export function sortByFaultCount(
+  trial: RecordedTrial,
+  pairs: readonly ObserverPeerPair[],
+): ObserverPeerPair[] {
   return pairs
     .filter(({ observation, truth }) => observation.life === 0 && truth.watched?.length !== 0)
     .map((pair) => ({ pair, faults: findFaultSpans(trial, pair.observation).length }))
@@ -297,7 +300,7 @@ function buildLinkTimeline(
  * Flattens overlapping states into one timeline. The state is `down` outside the spans of `up`. Inside them,
  * it is the first of the other states that applies, or else `up`.
  */
-function flattenStates(
+export function flattenStates(
   end: Ms,
   [up, ...others]: readonly { state: TruthSpan['state']; spans: readonly TimeSpan[] }[],
 ): TruthSpan[] {
@@ -323,7 +326,7 @@ function flattenStates(
  * Fault events at most this far apart are drawn as one span, because the steps of a ramp follow each other
  * within a few milliseconds.
  */
-const MAX_MERGED_GAP_MS: Ms = 15;
+export const MAX_MERGED_GAP_MS: Ms = 15;
 
 /**
  * Returns the spans of the faults that affected a link or either of its nodes. Adjacent events of the same

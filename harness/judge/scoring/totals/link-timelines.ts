@@ -1,17 +1,20 @@
 /** Collects the data for the timeline charts of a scenario, while its trials are scored. */
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
-import type { LinkTimeline } from '../../../base/result/timeline.ts';
+import type { LinkTimeline, TrialTimeline } from '../../../base/result/timeline.ts';
 import { isRealSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import type { TrialPairOpinions } from '../trial/pairs.ts';
 import { buildLinkTimelines } from './description.ts';
+import type { ScoredPairs } from './timelines/scored-pairs.ts';
+import { buildTrialTimeline } from './timelines/trial-timeline.ts';
 
 /**
  * Collects the data for a scenario's timeline charts from the first trial of each protocol or heartbeat
  * interval. Those trials have the same faults, so all are drawn in the same charts.
  */
 export class LinkTimelineCollector {
+  /** The first trial of each protocol or heartbeat interval. Real systems have none. */
+  readonly timelines: TrialTimeline[] = [];
   readonly #planned: PlannedScenario;
   /**
    * The labels of the protocols whose first trial has been drawn. Trials without a protocol are listed by
@@ -28,11 +31,14 @@ export class LinkTimelineCollector {
     return this.#pictures;
   }
 
-  /** Draws the trial if it is the first of its protocol. `getOpinions` is called only in that case. */
-  add(trial: RecordedTrial, getOpinions: () => TrialPairOpinions): void {
+  /** Draws the trial if it is the first of its protocol. `getPairs` is called only in that case. */
+  add(trial: RecordedTrial, getPairs: () => ScoredPairs): void {
     const protocol = trial.plan.pattern?.label ?? trial.plan.part ?? trial.plan.interval;
     if (!this.#canDraw(trial) || this.#drawnProtocols.has(protocol)) return;
-    const added = buildLinkTimelines(trial, getOpinions(), this.#planned.candidates);
+    const { candidates, cluster } = this.#planned;
+    const pairs = getPairs();
+    const added = buildLinkTimelines(trial, pairs, candidates);
+    if (cluster !== 'real') this.timelines.push(buildTrialTimeline(pairs, candidates, []));
     this.#pictures =
       this.#drawnProtocols.size === 0 ? added : { ...this.#pictures, links: this.#overlay(added.links) };
     this.#drawnProtocols.add(protocol);

@@ -12,6 +12,7 @@ import {
   renderSection,
 } from '../../../html/blocks.ts';
 import { type Html, html } from '../../../html/markup.ts';
+import { renderFailureTimelines } from '../../../html/run/timeline.ts';
 import type { Report, ReportBlock, TableBlock } from '../../../model.ts';
 import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from '../../../sections/chaos.ts';
 import { buildCombinedAcceptanceSections } from '../../../sections/known-failures.ts';
@@ -47,7 +48,7 @@ export async function renderVerdictPage({ result: run, facts, files }: Report<Re
 <header><b>flatline</b><span>${describeSubject(result)}</span><time datetime="${result.startedAt}">${result.startedAt.slice(0, 10)}</time></header>
 <main id="main:" class="verdicts">${renderVerdictHeadline(run)}
 ${await renderRemarks(losses)}${renderFailures(result)}${await renderRemarks([...unexplained, ...acceptance])}
-${await Promise.all(buildShrunkFailureSections(run).map(renderSection))}
+${await renderFailureTimelines(run)}${await Promise.all(buildShrunkFailureSections(run).map(renderSection))}
 <section><h2>Scenarios</h2>${await renderScenarioList(result)}</section>${await renderRemarks(remarks)}
 ${renderTableSection('Rules', isChaos ? [buildRuleTable(result)] : [])}
 ${renderMeasurements(result)}
