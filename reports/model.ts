@@ -26,6 +26,8 @@ export interface Report<R = unknown> {
   buildEnding?(): ReportEnding;
   /** Arranges the content as one page for a review, with its details in folds. */
   buildReview?(): ReportContent;
+  /** Arranges the content for a web page, if that differs from `sections`. @internal */
+  buildPage?(): ReportContent;
 }
 
 export type ReportContent = Pick<Report, 'title' | 'facts' | 'sections'>;

@@ -7,13 +7,13 @@ import { DEFAULT_CHART_WIDTH_PX, type ThemeColourName, themeColour, VEGA_THEME_C
 interface ComparisonRow {
   readonly name: string;
   readonly comparison: MetricComparison;
-  /** The two compared values as text, for the tooltip. */
-  readonly figures: string;
+  /** The verdict and the change, in the words of the table. */
+  readonly verdict: string;
   readonly change: string;
 }
 
 /**
- * Builds the chart that compares two results, a and b. For each metric it shows the ratio b / a, its
+ * Builds the chart that compares two results. For each metric it shows the ratio of new to old, its
  * confidence interval, and the margin that a regression must exceed. Returns undefined if no metric differs
  * by a known ratio.
  */
@@ -33,74 +33,73 @@ export function buildComparisonChart(
   const lowest = findMin([1 / MAX_PLOTTED_RATIO, ...exactRatios]);
   const highest = findMax([MAX_PLOTTED_RATIO, ...exactRatios]);
   const clamped = (value: number): number => Math.min(highest, Math.max(lowest, value));
-  const values = lines.map(({ name, comparison, figures, change }) => {
-    const { metric, verdict, ratio, low, high, evidence, chance } = comparison;
-    const margin = 1 + (/^(detection|unreachable_time)/.test(metric) ? margins.time : margins.rate);
+  const values = lines.map(({ name, comparison, verdict, change }) => {
+    const { metric, ratio, low, high } = comparison;
+    const hasInterval = low !== null || high !== null;
+    const margin =
+      1 + (/^(detection|unreachable_time|tolerated_pause)/.test(metric) ? margins.time : margins.rate);
     return {
       name,
       verdict,
       ratio: clamped(ratio!),
-      low: clamped(chance === null ? ratio! : (low ?? 0)),
-      high: clamped(chance === null ? ratio! : (high ?? Number.POSITIVE_INFINITY)),
+      low: clamped(hasInterval ? (low ?? 0) : ratio!),
+      high: clamped(hasInterval ? (high ?? Number.POSITIVE_INFINITY) : ratio!),
       from: 1 / margin,
       until: margin,
-      figures,
       change,
-      evidence,
     };
   });
   const extremes = values.flatMap(({ ratio, low, high, from, until }) => [ratio, low, high, from, until]);
   const domain = [findMin(extremes) / 1.05, findMax(extremes) * 1.05];
-  const ticks = domain[1]! / domain[0]! < 3 ? FINE_TICKS : TICKS;
-  const verdicts = (Object.keys(COLOURS) as ComparisonVerdict[]).filter((verdict) =>
-    values.some((value) => value.verdict === verdict),
-  );
+  const fineTicks = isNarrow ? FINE_TICKS_ON_PHONE : FINE_TICKS;
+  const ticks = domain[1]! / domain[0]! < 3 ? fineTicks : TICKS;
+  const styles = new Map(lines.map(({ verdict, comparison }) => [verdict, comparison.verdict]));
+  const verdicts = [...styles.keys()];
   const order = values.map(({ name }) => name);
   const x = {
     field: 'ratio',
     type: 'quantitative' as const,
     scale: { type: 'log' as const, domain, nice: false },
     axis: {
-      title: isNarrow
-        ? '← lower · b / a · higher →'
-        : '← b is lower · ratio b / a · b is higher (slower, more false positives or more traffic) →',
+      title: '← new is lower than old · new is higher →',
       labelOverlap: true,
       values: ticks.filter((tick) => tick >= domain[0]! && tick <= domain[1]!),
-      labelExpr: "datum.value == 1 ? 'equal' : '×' + format(datum.value, '~r')",
+      labelExpr:
+        "datum.value == 1 ? 'as old' : datum.value >= 2 || datum.value < 0.5 ? '×' + format(datum.value, '~r') : format(datum.value - 1, '+.0%')",
     },
   };
   const y = {
     field: 'name',
     type: 'nominal' as const,
     sort: order,
-    // On a phone, the label takes two lines: the configuration above the metric.
+    // On a phone, the label takes two lines: the metric above its configuration.
     axis: isNarrow
       ? { title: null, labelLimit: 150, labelExpr: "split(datum.label, ' · ')" }
       : { title: null, labelLimit: 430 },
   };
-  const scale = { domain: verdicts, range: verdicts.map((verdict) => themeColour(COLOURS[verdict])) };
-  const color = { field: 'verdict', type: 'nominal' as const, scale };
+  const scale = { domain: verdicts, range: [...styles.values()].map((style) => themeColour(COLOURS[style])) };
+  const legend = isNarrow ? { columns: 2 } : {};
+  const color = { field: 'verdict', type: 'nominal' as const, scale, legend };
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
-    description:
-      'Ratio of b to a for each metric, with confidence intervals and the margin; further right is worse.',
-    padding: { left: 8, right: 18, top: 8, bottom: 8 },
+    description: 'The change of each metric from old to new, with confidence intervals and the margin.',
+    padding: { left: 8, right: 28, top: 8, bottom: 8 },
     width,
-    height: (isNarrow ? 34 : 24) * order.length + LEGEND_AND_AXIS_HEIGHT_PX,
+    height: 38 * order.length + LEGEND_AND_AXIS_HEIGHT_PX,
     autosize: { type: 'fit', contains: 'padding' },
     data: { values },
     layer: [
       {
-        mark: { type: 'bar', height: { band: 0.96 }, color: themeColour('strip'), tooltip: null },
+        mark: { type: 'bar', height: { band: 0.96 }, color: themeColour('strip') },
         encoding: { y, x: { ...x, field: 'from' }, x2: { field: 'until' } },
       },
       {
         data: { values: [{ ratio: 1 }] },
-        mark: { type: 'rule', color: themeColour('muted'), tooltip: null },
+        mark: { type: 'rule', color: themeColour('muted') },
         encoding: { x },
       },
       {
-        mark: { type: 'rule', strokeWidth: 2, tooltip: null },
+        mark: { type: 'rule', strokeWidth: 2 },
         encoding: { y, x: { ...x, field: 'low' }, x2: { field: 'high' }, color },
       },
       {
@@ -112,16 +111,14 @@ export function buildComparisonChart(
           shape: {
             field: 'verdict',
             type: 'nominal',
-            scale: { domain: verdicts, range: verdicts.map((verdict) => SHAPES[verdict]) },
+            scale: { domain: verdicts, range: [...styles.values()].map((style) => SHAPES[style]) },
           },
-          tooltip: [
-            { field: 'name', title: 'Figure' },
-            { field: 'verdict', title: 'Verdict' },
-            { field: 'figures', title: 'a → b' },
-            { field: 'change', title: 'Change' },
-            { field: 'evidence', title: 'Based on' },
-          ],
         },
+      },
+      {
+        name: 'changes',
+        mark: { type: 'text', dy: -12, fontSize: 11 },
+        encoding: { y, x, text: { field: 'change' } },
       },
     ],
     config: VEGA_THEME_CONFIG,
@@ -137,10 +134,10 @@ const COLOURS: Readonly<Record<ComparisonVerdict, ThemeColourName>> = {
   'no difference': 'ink',
 };
 const SHAPES: Readonly<Record<ComparisonVerdict, string>> = {
-  worse: 'triangle-right',
-  better: 'triangle-left',
+  worse: 'square',
+  better: 'circle',
   inconclusive: 'diamond',
-  'no difference': 'circle',
+  'no difference': 'cross',
 };
 /**
  * The axis ends at this ratio and at its inverse, unless an exact ratio lies further out. Estimated ratios
@@ -148,4 +145,5 @@ const SHAPES: Readonly<Record<ComparisonVerdict, string>> = {
  */
 const MAX_PLOTTED_RATIO = 10;
 const TICKS = [0.001, 0.01, 0.1, 0.2, 0.5, 1, 2, 5, 10, 100, 1000];
+const FINE_TICKS_ON_PHONE = [0.5, 0.75, 1, 1.25, 1.5, 2];
 const FINE_TICKS = [0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 1, 1.05, 1.1, 1.2, 1.3, 1.5, 2];

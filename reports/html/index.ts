@@ -29,7 +29,7 @@ async function renderPage(report: Report): Promise<string> {
   if (!isRunReport(report))
     return renderHtmlDocument(
       report.title,
-      await renderSectionsPage(report),
+      await renderSectionsPage({ ...report, ...report.buildPage?.() }),
       sectionsPageCss,
       chartReadoutScript,
     );

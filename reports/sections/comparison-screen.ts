@@ -5,7 +5,7 @@
 import { unique } from '../../harness/base/stats/arrays.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import { formatPercent } from '../../harness/base/util/units.ts';
-import type { ComparedScenario, CompareResult } from '../../harness/judge/compare/result.ts';
+import type { CompareResult } from '../../harness/judge/compare/result.ts';
 import {
   buildTable,
   type ColumnDefinition,
@@ -36,15 +36,15 @@ import {
 } from './comparison-tables.ts';
 import { listHeartbeatChanges } from './comparison-traffic.ts';
 import { decideComparison, formatVerdictCounts } from './comparison-verdict.ts';
-import { formatMetricChange } from './ratio.ts';
+import { formatRatioAsChange } from './ratio.ts';
 
-interface ScreenLine extends ComparisonTableLine {
+export interface ScreenLine extends ComparisonTableLine {
   readonly scenario: string;
 }
 
 export function buildComparisonEnding(result: CompareResult, policy: ComparisonPolicy): ReportEnding {
   const verdict = decideComparison(result, policy);
-  const lines = result.scenarios.flatMap(listChangedLines).sort(compareByVerdict);
+  const lines = listChangedLines(result);
   return {
     verdict,
     screen: {
@@ -56,10 +56,14 @@ export function buildComparisonEnding(result: CompareResult, policy: ComparisonP
   };
 }
 
-function listChangedLines(scenario: ComparedScenario): ScreenLine[] {
-  return listComparisonLines(scenario)
+/** Lists the metrics that did not stay the same, the worst first. */
+export function listChangedLines({ scenarios }: CompareResult): ScreenLine[] {
+  return scenarios
+    .flatMap((scenario) =>
+      listComparisonLines(scenario).map((line) => ({ ...line, scenario: scenario.name })),
+    )
     .filter(({ comparison }) => comparison.verdict !== 'no difference')
-    .map((line) => ({ ...line, scenario: scenario.name }));
+    .sort(compareByVerdict);
 }
 
 /** Formats a line such as `main → .: phi in crash and lossy-link, simulated`. */
@@ -75,7 +79,7 @@ function formatHeading({ a, b, scenarios, paired }: CompareResult, lines: readon
   return `${a.name} → ${b.name}: ${parts.join(', ')}`;
 }
 
-function listConfigurations(lines: readonly ScreenLine[]): string[] {
+export function listConfigurations(lines: readonly ScreenLine[]): string[] {
   return unique(lines.map(({ row }) => row)).filter((row) => row !== SHARED_TRAFFIC_ROW);
 }
 
@@ -88,7 +92,7 @@ function buildChangeTable(
     head: 'change',
     small: `${formatPercent(confidence)} CI`,
     cell: ({ comparison }) => ({
-      text: formatMetricChange(comparison),
+      text: formatRatioAsChange(comparison.ratio),
       small: formatChangeConfidenceInterval(comparison),
     }),
   };

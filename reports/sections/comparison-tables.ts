@@ -1,6 +1,7 @@
 /** The tables of `flatline compare`: one table per configuration, with a line per metric. */
 
 import type { ComparisonVerdict } from '../../harness/base/result/checks.ts';
+import { finiteOrNull } from '../../harness/base/result/values.ts';
 import { unique } from '../../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { formatRate, toRateScale } from '../../harness/base/util/rate.ts';
@@ -22,7 +23,7 @@ import {
 } from '../model.ts';
 import { describePriceBases } from '../wording/traffic-price.ts';
 import { formatTrafficMetric } from './comparison-traffic.ts';
-import { formatMetricChange, formatRatioAsChange } from './ratio.ts';
+import { formatRatioAsChange } from './ratio.ts';
 
 /** One line of a comparison table: one metric of one configuration, on the old and the new side. */
 export interface ComparisonTableLine {
@@ -74,9 +75,18 @@ function toDisplayedComparison(comparison: MetricComparison): MetricComparison {
     const label = `traffic per node, ${bases.join(' → ')}`;
     return { ...comparison, label, a: price.a.bytesPerSecond, b: price.b.bytesPerSecond };
   }
+  if (metric === 'tolerated_pause') return invertRatio(comparison);
   if (metric !== 'query_accuracy') return comparison;
   const complement = (accuracy: number | null): number | null => (accuracy === null ? null : 1 - accuracy);
   return { ...comparison, label: 'time falsely suspected', a: complement(a), b: complement(b) };
+}
+
+/** A stored ratio above 1 always means worse, whereas reports show new over old. */
+function invertRatio(comparison: MetricComparison): MetricComparison {
+  const { a, b, low, high } = comparison;
+  const invert = (bound: number | null): number | null => (bound === null ? null : finiteOrNull(1 / bound));
+  const ratio = a === null || b === null ? null : finiteOrNull(b / a);
+  return { ...comparison, ratio, low: invert(high), high: invert(low) };
 }
 
 /** A new label does not repeat the detector's name, as in `fixed timeout=2s → timeout=3s`. */
@@ -152,7 +162,7 @@ function buildColumns(confidence: number): ColumnDefinition<ComparisonTableLine>
     ...VALUE_COLUMNS,
     defineNumberColumn(
       'change',
-      ({ comparison }) => formatMetricChange(comparison),
+      ({ comparison }) => formatRatioAsChange(comparison.ratio),
       'The new value relative to the old.',
     ),
     defineTextColumn(

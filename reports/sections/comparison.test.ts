@@ -18,9 +18,11 @@ async function printScreen(given: CompareResult, policy?): Promise<string> {
   return (await renderReportFiles(buildComparisonReport(given, policy), ['terminal']))['stdout']!;
 }
 
-/** Returns the chart of the comparison's first scenario. */
+/** Returns the chart of the comparison's page. */
 function chartOf(given: CompareResult) {
-  const chart = buildComparisonReport(given).sections[0]!.blocks.find(({ kind }) => kind === 'chart');
+  const chart = buildComparisonReport(given)
+    .buildPage()
+    .sections[0]!.blocks.find(({ kind }) => kind === 'chart');
   return chart?.kind === 'chart' ? chart.spec() : undefined;
 }
 
