@@ -1,6 +1,7 @@
 /** Renders the sections and blocks of any report as HTML. */
 
 import { renderChartToSvg } from '../charts/draw.ts';
+import { describeRuledOutParts } from '../charts/tradeoff/ruled-out.ts';
 import type {
   LabelledValue,
   Report,
@@ -95,9 +96,11 @@ async function renderBlock(block: ReportBlock, level: 3 | 4): Promise<Html> {
     case 'chart': {
       const { title, caption, tradeoff } = block;
       if (tradeoff) {
+        const faded = describeRuledOutParts(tradeoff.data.views[0]?.ruledOut ?? []);
+        const legend = html`${faded.map((text) => html`<span class="ruled-out">${text}</span>`)}`;
         const figure = await renderMainChartFigure(
           { ...tradeoff, title },
-          { level: 2, key: html`${caption}` },
+          { level: 2, legend, key: html`${caption}` },
         );
         return html`<div class="charts"><div class="chart-row alone">${figure}</div></div>`;
       }

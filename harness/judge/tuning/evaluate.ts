@@ -60,11 +60,7 @@ export function evaluateAgainstTargets(
 }
 
 export function isProven(targets: readonly TuneTarget[], replay: SafetyReplay): boolean {
-  const { rate } = replay.figures;
-  // A run ranks by the two-sided interval, so that must lie within the limit too.
-  const isBounded = ({ metric, value, confidence }: TuneTarget): boolean =>
-    metric !== 'false_positive_rate' || confidence < 0.95 || (rate.high ?? Infinity) <= value;
-  if (!isUsable(replay.figures) || !targets.every(isBounded)) return false;
+  if (!isUsable(replay.figures)) return false;
   return targets.length === 0 || passesTargetsWithMargin(evaluateAgainstTargets(targets, replay));
 }
 

@@ -60,6 +60,8 @@ export interface RuledOutPart {
 export interface FalsePositiveBudgetView {
   /** The rate at which the budget line is drawn. Absent if the vertical axis is not a false-positive rate. */
   readonly budget?: number;
+  /** What a narrow chart calls the line (default: budget). */
+  readonly budgetName?: string;
   /** The text beside the budget line. */
   readonly budgetCaption?: string;
   /**

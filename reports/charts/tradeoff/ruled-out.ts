@@ -51,13 +51,14 @@ function describeVerdict(range: RuledOutRange, group: ScenarioGroup): string {
   return `Ruled out by the separate tuning trials: ${reason}`;
 }
 
-/** Returns one legend entry per reason. They name their curves if there are several. */
+/** Returns the legend entry of the faded lines, if there are any. Several reasons name their curves. */
 export function describeRuledOutParts(parts: readonly RuledOutPart[]): string[] {
   const byReason = Map.groupBy(parts, ({ reason }) => reason);
-  return [...byReason].map(([reason, own]) => {
+  const reasons = [...byReason].map(([reason, own]) => {
     const curves = formatAbbreviatedList(unique(own.map(({ curve }) => curve)));
-    return `faded, ruled out: ${reason}${byReason.size > 1 ? ` (${curves})` : ''}`;
+    return `${reason}${byReason.size > 1 ? ` (${curves})` : ''}`;
   });
+  return reasons.length === 0 ? [] : [`faded, ruled out: ${reasons.join('; ')}`];
 }
 
 /** The area of a chart in which a curve is ruled out, in pixels. */

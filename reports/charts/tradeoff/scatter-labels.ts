@@ -90,14 +90,14 @@ function labelChoice(point: PositionedTradeoffPoint, scene: ScatterDrawingContex
 }
 
 function placeBudgetCaption({ view, frame, placer, isSmall }: ScatterDrawingContext): ChartMark[] {
-  const { budget, budgetCaption = 'budget' } = view;
+  const { budget, budgetName = 'budget', budgetCaption = budgetName } = view;
   if (budget === undefined || isSmall || budget < frame.y.values[0] || budget > frame.y.values[1]) return [];
   const line = toPixelPosition(frame, 1, budget).y;
   const places = [line - 4, line + 18].flatMap((y) => [
     { x: frame.width - 4, y, align: 'right' as const },
     { x: 4, y, align: 'left' as const },
   ]);
-  const text = frame.width > 500 ? budgetCaption : 'budget';
+  const text = frame.width > 500 ? budgetCaption : budgetName;
   return placer.placeCaption({ text, ink: 'soft', size: 12 }, places);
 }
 

@@ -7,6 +7,7 @@ import {
 } from '../../../dev/testing/traces.ts';
 import { parseTargets } from '../../../judge/tuning/targets.ts';
 import type { Trace } from '../../../trace/trace.ts';
+import { buildDetectorRecommendationReport } from '../reports/recommendation.ts';
 import { setSpecParameter } from './changes.ts';
 import { resolveCurrentConfigurations } from './in-use.ts';
 import { parseDetectorArguments } from './named-detectors.ts';
@@ -232,4 +233,43 @@ test.each([
   ['./mine.ts', './mine.ts:window=10'],
 ])('setSpecParameter replaces the window of %s: %s', (spec, expected) => {
   expect(setSpecParameter(spec, 'window', '10')).toBe(expected);
+});
+
+describe('one rule decides the verdict and the choice', () => {
+  /** Two hours with gaps of 1.2 s, 1.2 s, 1.2 s and 0.8 s. Four false positives have a CI that reaches 5.1/h. */
+  const lostAfter = new Map([
+    [9000, 11],
+    [27_000, 7],
+    [45_000, 11],
+    [63_000, 11],
+  ]);
+  const isLost = (seq: number): boolean =>
+    [...lostAfter].some(([from, count]) => seq > from && seq <= from + count);
+  const twoHours = buildTestTrace([
+    buildTestObservation(buildSteadyHeartbeats(72_000, 100, (seq) => (isLost(seq) ? null : 1))),
+  ]);
+  const targets = ['false_positive_rate < 5/h'];
+
+  test('a faster row does not pass beside the chosen one, nor alone', async () => {
+    const both = await tuned(targets, ['fixed:500ms', 'fixed:1s'], [], twoHours);
+    expect(both.rows.map(({ point, verdict }) => [point.falsePositives, verdict])).toEqual([
+      [3, 'pass'],
+      [4, 'inconclusive'],
+    ]);
+    const [{ point, verdicts }] = both.rows;
+    expect(verdicts[0].why).toContain(`at most ${point.rate.high.toPrecision(3)}/h`);
+    expect((await tuned(targets, ['fixed:500ms'], [], twoHours)).decision).toBe('too little data');
+  });
+
+  test('the chart has the winner on its line, and says why the faster settings lost', async () => {
+    const result = await tuned(targets, ['fixed'], [], twoHours);
+    const { blocks } = buildDetectorRecommendationReport(result).sections[0];
+    const { points, lines, views } = blocks.find(({ kind }) => kind === 'chart').tradeoff.data;
+    expect(lines[0].corners).toContainEqual(
+      expect.objectContaining({ x: points[0].x.value, y: points[0].y }),
+    );
+    expect(lines[0].corners[0].y.value).toBeGreaterThanOrEqual(2);
+    expect(views[0].ruledOut[0]).toMatchObject({ from: 0, reason: 'its 95% CI reaches above the target' });
+    expect(views[0].ruledOut.at(-1).until).toBe(points[0].x.value);
+  });
 });

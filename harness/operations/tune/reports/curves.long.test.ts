@@ -85,7 +85,7 @@ test('the terminal concludes on one screen, with the command that proves a setti
   const text = await printed(result);
   const prose = text.replace(/\s+/g, ' ');
   expect(prose).toContain(
-    'a test allows detection in 0.70 s, within 10 false positives per link-hour: phi:threshold=8.',
+    'a test allows detection in 1.05 s (p99), within 10 false positives per link-hour: phi:threshold=8.',
   );
   expect(text).toMatch(/^ *phi:threshold=8 +0.70 s +1.05 s +< 3 +0 +10\/h$/m);
   expect(text).toMatch(/^> fixed:timeout=300ms \(current\) +0.30 s +0.45 s +40 \(20–80\) +40 +100\/h$/m);

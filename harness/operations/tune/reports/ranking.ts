@@ -7,10 +7,7 @@ import {
   type RowHighlight,
   type TableBlock,
 } from '../../../../reports/model.ts';
-import {
-  formatFalsePositiveRate,
-  formatRateWithConfidenceInterval,
-} from '../../../../reports/wording/quantities.ts';
+import { formatRateWithConfidenceInterval } from '../../../../reports/wording/quantities.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../base/util/format-time.ts';
 import type { RateUnit } from '../../../base/util/rate.ts';
@@ -26,7 +23,7 @@ export interface RankedSetting {
 interface RankingOptions<Row> {
   readonly unit: RateUnit;
   readonly title?: string;
-  /** A last column that judges each row. Its verdict rests on a bound of its own, so the rate then has no CI. */
+  /** A last column that judges each row. */
   readonly verdict?: ColumnDefinition<Row>;
   readonly extraColumns?: readonly ColumnDefinition<Row>[];
 }
@@ -36,7 +33,6 @@ export function buildRankingTable<Row extends RankedSetting>(
   { unit, title, verdict, extraColumns = [] }: RankingOptions<Row>,
 ): TableBlock {
   const longestMean = findMax(rows.map(({ point }) => point.detection.mean ?? 0));
-  const formatRate = verdict ? formatFalsePositiveRate : formatRateWithConfidenceInterval;
   return buildTable<Row>(
     rows,
     [
@@ -58,8 +54,8 @@ export function buildRankingTable<Row extends RankedSetting>(
         '99% of crashes are detected within this time.',
       ),
       defineNumberColumn(
-        `false\u00a0positives per\u00a0link-${unit}${verdict ? '' : ' (95%\u00a0CI)'}`,
-        ({ point }) => formatRate(point.rate, unit),
+        `false\u00a0positives per\u00a0link-${unit} (95%\u00a0CI)`,
+        ({ point }) => formatRateWithConfidenceInterval(point.rate, unit),
         'If there were none, < marks the upper bound.',
       ),
       defineNumberColumn('count', ({ point }) => formatFalsePositiveCount(point.falsePositives)),

@@ -1,6 +1,7 @@
 /** Describes a trace, for the reports of `flatline tune`. */
-import type { LabelledValue } from '../../../../reports/model.ts';
+import { createTextBlock, type LabelledValue, type ReportBlock } from '../../../../reports/model.ts';
 import { formatValueWithoutUnit } from '../../../../reports/wording/text.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { formatDuration, formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatThreeDigits } from '../../../base/util/units.ts';
@@ -29,13 +30,29 @@ function describeTraceHeartbeats({ interval, every = 1, heard, lost, senders }: 
   return `${pluralize(senders, 'sender')}, heartbeats every ${formatDuration(interval / every, { digits: 5 })}: ${heard} received, ${lost} lost${lostPercentage}${downsamplingNote}`;
 }
 
-export function listTraceFacts(trace: TraceSummary): LabelledValue[] {
+/** The facts of the trace have the rest. */
+const MAX_ORIGIN_CHARS = 120;
+
+/** A page says beside its answer where a trace comes from, because it may be synthetic. */
+export function buildOriginBlock({ about }: TraceSummary): ReportBlock {
+  const { origin } = about;
+  const start =
+    origin.length > MAX_ORIGIN_CHARS ? `${origin.slice(0, MAX_ORIGIN_CHARS).replace(/ \S*$/, '')} …` : origin;
+  return { ...createTextBlock(`Origin of the trace: ${start}`, 'aside'), more: true };
+}
+
+/** @param wholeTime the observed time of the whole trace, if the summary has only its first half */
+export function listTraceFacts(trace: TraceSummary, wholeTime?: Ms): LabelledValue[] {
   const { file, about, observedTime, warmup, blocks } = trace;
   const after = warmup > 0 ? ` after a warm-up of ${pluralize(warmup, 'heartbeat')}` : '';
+  const scored = `${formatDuration(observedTime)} of observed time${after}, in ${pluralize(blocks, 'block')}`;
   return [
     ['file', file],
     ['heartbeats', describeTraceHeartbeats(trace)],
-    ['scored', `${formatDuration(observedTime)} of observed time${after}, in ${pluralize(blocks, 'block')}`],
+    [
+      'scored',
+      wholeTime === undefined ? scored : `${formatDuration(wholeTime)} in all; its first half has ${scored}`,
+    ],
     ['origin', about.origin],
     ...(about.licence ? [['licence', about.licence] as const] : []),
     ['clock', about.clock],
