@@ -8,12 +8,15 @@ import { isRealSystem } from './subject.ts';
  * Returns undefined if it has none.
  */
 export function getPatternIntervalOverride(pattern: PatternConfiguration | undefined): Ms | undefined {
-  const interval = isRealSystem(pattern) ? undefined : pattern?.params['interval'];
+  const interval =
+    isRealSystem(pattern) || pattern?.kind === 'observer' ? undefined : pattern?.params['interval'];
   return typeof interval === 'number' ? interval : undefined;
 }
 
 /** Returns the time between two messages on a link, or Infinity if the protocol sends at other times too. */
 export function findSteadyInterval({ pattern, scenario }: TrialPlan): Ms {
+  if (pattern?.kind === 'observer')
+    return pattern.traits.takesHeartbeats ? scenario.heartbeat.interval : Number.POSITIVE_INFINITY;
   if (pattern && pattern.name !== 'push') return Number.POSITIVE_INFINITY;
   return getPatternIntervalOverride(pattern) ?? scenario.heartbeat.interval;
 }

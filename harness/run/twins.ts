@@ -14,6 +14,7 @@ import { FlatlineError } from '../base/util/errors.ts';
 import { ensureFolder } from '../base/util/files.ts';
 import { formatDurationSpaced } from '../base/util/format-time.ts';
 import { MINUTE } from '../base/util/units.ts';
+import { withReplanning } from '../judge/candidates/observers/replan.ts';
 import type { TwinOutcome } from '../judge/scoring/checks/twin.ts';
 import { loadOrScoreScenario } from '../judge/scoring/score.ts';
 import { measureHeartbeatTime } from './fit/slow-detectors.ts';
@@ -64,11 +65,15 @@ async function simulateTwin(
   }
   const timeLimit = AbortSignal.timeout(MAX_TWIN_MS);
   try {
-    ensureFolder(join(folder, 'traces'));
-    const [planned] = await applyAutomaticTrialCounts([await live.planTwin!()]);
-    const twin = { ...planned!, title: `${live.title}, twin` };
     const stop = AbortSignal.any([request.stop, timeLimit]);
-    const result = await simulate({ ...request, scenarios: [twin], stop, progress: silentProgress }, folder);
+    const planAndSimulate = async (inexactLabels: readonly string[]): Promise<ScenarioResult | undefined> => {
+      rmSync(folder, { recursive: true, force: true });
+      ensureFolder(join(folder, 'traces'));
+      const [planned] = await applyAutomaticTrialCounts([await live.planTwin!(inexactLabels)]);
+      const twin = { ...planned!, title: `${live.title}, twin` };
+      return simulate({ ...request, scenarios: [twin], stop, progress: silentProgress }, folder);
+    };
+    const result = await withReplanning(planAndSimulate, request.progress.log);
     if (timeLimit.aborted) return unfinished(`it took over ${formatDurationSpaced(MAX_TWIN_MS)}`);
     if (!result || stop.aborted) return unfinished('the run was interrupted');
     const [invalid] = result.invalid;

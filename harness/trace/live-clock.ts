@@ -58,17 +58,25 @@ export class LagProbe {
   readonly #period: Ms;
   readonly #threshold: Ms;
   readonly #onStall: (from: Ms, until: Ms) => void;
+  readonly #readSubjectTime: () => Ms;
+  /** The result of `#readSubjectTime` at the last two periodic checks. */
+  #subjectTimes: [earlier: Ms, latest: Ms] = [0, 0];
   /** When this process was last seen running. Undefined before `start`. */
   #lastSeen: Ms | undefined;
   #cancel: () => void = () => undefined;
 
-  /** @param onStall called when the process resumes after a stall, before it handles any other event */
+  /**
+   * @param onStall called when the process resumes after a stall, before it handles any other event
+   * @param readSubjectTime returns the time so far in which the process ran a user's code, whose lags are its own
+   */
   constructor(
     clock: Clock,
     journal: Pick<JournalWriter, 'write'>,
     interval: Ms,
     onStall: (from: Ms, until: Ms) => void,
+    readSubjectTime: () => Ms = () => 0,
   ) {
+    this.#readSubjectTime = readSubjectTime;
     this.#clock = clock;
     this.#journal = journal;
     this.#period = lagCheckPeriod(interval);
@@ -78,6 +86,8 @@ export class LagProbe {
 
   start(): void {
     this.#lastSeen ??= this.#clock.now();
+    const subjectTime = this.#readSubjectTime();
+    this.#subjectTimes = [this.#subjectTimes[1] || subjectTime, subjectTime];
     const due = this.#clock.now() + this.#period;
     this.#cancel = this.#clock.at(due, () => {
       this.checkStall(this.#clock.now());
@@ -103,8 +113,14 @@ export class LagProbe {
   /** Records a lag if a timer is late. Call it when a timer that was due at `due` fires. */
   checkLag(due: Ms): void {
     const now = this.#clock.now();
-    if (now - due > Math.min(this.#threshold, MIN_HOST_DELAY_MS))
-      this.#journal.write({ kind: RECORD_KIND.lag, at: now, other: now - due });
+    const minLag = Math.min(this.#threshold, MIN_HOST_DELAY_MS);
+    if (now - due <= minLag) return;
+    // The periodic check may just have fired for the same lag, so the subject's time counts from the one before.
+    const bySubject = Math.min(now - due, Math.max(0, this.#readSubjectTime() - this.#subjectTimes[0]));
+    const byHost = now - due - bySubject;
+    if (bySubject > minLag)
+      this.#journal.write({ kind: RECORD_KIND.lag, flag: 1, at: now, other: bySubject });
+    if (byHost > minLag) this.#journal.write({ kind: RECORD_KIND.lag, at: now, other: byHost });
   }
 
   /** Records CPU time and memory in the journal every second, for as long as the process runs. */

@@ -1,9 +1,11 @@
 /** Reads the journals of live nodes that run a protocol. */
+
 import type { Ms } from '../base/model/cluster.ts';
 import type { TrialPlan } from '../base/model/trial-plan.ts';
 import { isInVirtualTime } from '../base/subject.ts';
 import { JOURNAL_OPINION_STATES, type JournalReader, RECORD_KIND } from './journal.ts';
 import { MessageLog } from './message-log.ts';
+import { OpinionSeparator } from './opinion-separator.ts';
 import { PatternRecorder } from './pattern-recorder.ts';
 import type { RecordedTrial } from './trace.ts';
 
@@ -57,6 +59,9 @@ export function readPatternJournals(
         case RECORD_KIND.heard:
           record.heard(node, peer, at, journal.other(i), journal.seq(i), journal.incarnation(i));
           break;
+        case RECORD_KIND.signSent:
+          record.recordSentSign(journal.size(i), peer, at, journal.seq(i));
+          break;
         case RECORD_KIND.sent:
           record.sent(at, names.get(journal.flag(i))!, journal.size(i));
           record.undeclaredBytes += journal.other(i);
@@ -83,19 +88,4 @@ export function readPatternJournals(
     watches: (node, peer) => watched.has(node * size + peer),
     messages: isLogged ? log.messages(nodes) : undefined,
   };
-}
-
-/**
- * Keeps the opinions of a pair a microsecond apart. Computing takes no virtual time, so a program that wakes
- * from a stall suspects a peer and trusts it again at the same instant, and the two changes would cancel out.
- */
-class OpinionSeparator {
-  readonly #latestMicroseconds = new Map<number, number>();
-
-  stamp(pair: number, at: Ms): Ms {
-    const latest = this.#latestMicroseconds.get(pair) ?? -1;
-    const microseconds = Math.max(Math.round(1000 * at), latest + 1);
-    this.#latestMicroseconds.set(pair, microseconds);
-    return microseconds / 1000;
-  }
 }

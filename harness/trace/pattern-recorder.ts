@@ -18,12 +18,17 @@ export interface PeerEvidence {
   readonly incarnation: number[];
 }
 
+/** The heartbeats or pings by which one observer was to hear of one peer, in the order in which they left. */
+export type SentSigns = Pick<PeerEvidence, 'sentAt' | 'seq'>;
+
 /** Collects the events of one protocol trial. Nodes are identified by their index in the plan. */
 export class PatternRecorder {
   /** The opinion changes, in order. Each incarnation of a node starts by trusting all other nodes. */
   readonly opinions: { at: Ms; observer: number; peer: number; state: OpinionState }[] = [];
   /** The signs of life that detectors are replayed on, keyed by `observer * size + peer`. */
   readonly evidence = new Map<number, PeerEvidence>();
+  /** Recorded only for a user's observer, with the keys of `evidence`. */
+  readonly sentSigns = new Map<number, SentSigns>();
   /** The stalls that nodes detected in their own process, keyed by observer. */
   readonly stalls = new Map<number, TimeSpan[]>();
   readonly opened: Record<string, Ms[]> = {};
@@ -92,6 +97,12 @@ export class PatternRecorder {
     rows.incarnation.push(incarnation);
   }
 
+  recordSentSign(observer: number, peer: number, at: Ms, seq: number): void {
+    const rows = this.sentSigns.getOrInsertComputed(observer * this.#size + peer, createSentSigns);
+    rows.sentAt.push(at);
+    rows.seq.push(seq);
+  }
+
   recordOpinion(at: Ms, observer: number, peer: number, state: OpinionState): void {
     this.opinions.push({ at, observer, peer, state });
   }
@@ -109,4 +120,8 @@ export class PatternRecorder {
     stalls.push(stall);
     this.stalls.set(observer, stalls);
   }
+}
+
+function createSentSigns(): SentSigns {
+  return { sentAt: [], seq: [] };
 }

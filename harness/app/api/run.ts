@@ -16,6 +16,7 @@ import { createModuleSource } from '../../base/util/source-file.ts';
 import { createTemporaryFolder, removeTemporaryFolder } from '../../base/util/temporary.ts';
 import { intervalJitterSchema } from '../../base/util/unit-schemas.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
+import { withReplanning } from '../../judge/candidates/observers/replan.ts';
 import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { findUndecidableChecks } from '../../judge/scoring/checks/sample-size.ts';
@@ -211,15 +212,14 @@ export const runOptionsSchema = z
   .partial();
 
 export function runFromOptions(options: RunOptions): Promise<RunResult> {
-  return containCall(() =>
-    withLoadingScope(
-      () => withSharedChildren(() => planAndRun(options)),
-      (line) => asHostCallback(options.log)?.(line),
-    ),
+  const log = (line: string): void => asHostCallback(options.log)?.(line);
+  const planAndReplan = (): Promise<RunResult> =>
+    withReplanning((inexactLabels) => planAndRun(options, inexactLabels), log);
+  return containCall(() => withLoadingScope(() => withSharedChildren(planAndReplan), log)
   );
 }
 
-async function planAndRun(options: RunOptions): Promise<RunResult> {
+async function planAndRun(options: RunOptions, inexactLabels: readonly string[]): Promise<RunResult> {
   const parsed = parseApiOptions('run()', runOptionsSchema, options);
   const { simulate, thresholds, inconclusive = DEFAULT_INCONCLUSIVE_POLICY, out, name } = parsed;
   const { scenario = [], reporters = ['html', 'csv', 'markdown'], signal } = options;
@@ -263,6 +263,7 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
     live: simulate === false,
     observe: simulatedTime ?? parsed.observe,
     imposed,
+    inexactLabels,
   };
   const planned = await planRun(undefined, selection);
 

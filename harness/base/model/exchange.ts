@@ -4,7 +4,7 @@ import { formatList } from '../util/text.ts';
 import { formatPercent, formatPercentExact } from '../util/units.ts';
 import { type Link, linkName, type Ms, reverseLink, type Transport } from './cluster.ts';
 
-/** Both fields are absent by default, so that they do not change the hash of a scenario without them. */
+/** All fields are absent by default, so that they do not change the hash of a scenario without them. */
 export interface HeartbeatExchange {
   /**
    * Set if each heartbeat is the reply to a ping of its observer. The heartbeat then counts as sent with the
@@ -13,6 +13,8 @@ export interface HeartbeatExchange {
   readonly roundTrip?: true | undefined;
   /** The fraction by which each interval is at most shorter or longer than the mean. It is drawn uniformly. */
   readonly jitter?: number | undefined;
+  /** Set if one-way heartbeats go to a user's observer, which may ping its peers too. */
+  readonly allowsPings?: true | undefined;
 }
 
 /** All that the trials of two configurations must share, if they are to share their trials. */
@@ -39,10 +41,10 @@ export function listLegs({ roundTrip }: HeartbeatExchange, link: Link): Link[] {
 
 /** Returns the monitored links, followed by those that carry only pings. */
 export function listCarryingLinks(
-  { roundTrip }: HeartbeatExchange,
+  { roundTrip, allowsPings }: HeartbeatExchange,
   monitored: readonly Link[],
 ): readonly Link[] {
-  if (!roundTrip) return monitored;
+  if (!(roundTrip || allowsPings)) return monitored;
   const names = new Set(monitored.map(linkName));
   return [...monitored, ...monitored.map(reverseLink).filter((link) => !names.has(linkName(link)))];
 }
@@ -61,9 +63,10 @@ export function listLinksCrossing(
   { scenario, links }: MonitoredLinks,
   impaired: readonly Link[],
 ): readonly Link[] {
-  if (!scenario.heartbeat.roundTrip) return impaired;
+  const { roundTrip, allowsPings } = scenario.heartbeat;
+  if (!(roundTrip || allowsPings)) return impaired;
   const monitored = indexLinks(links);
-  const eitherWay = impaired.flatMap((link) => [link, reverseLink(link)]);
+  const eitherWay = roundTrip ? impaired.flatMap((link) => [link, reverseLink(link)]) : impaired;
   return [...new Set(eitherWay.flatMap((link) => monitored.get(linkName(link)) ?? []))];
 }
 

@@ -145,6 +145,7 @@ export function createLinkDetectorFactory(
   const context = {
     interval: plan.scenario.heartbeat.interval,
     roundTrip: plan.scenario.heartbeat.roundTrip,
+    earlyTimers: trial.cluster === 'simulated' && plan.scenario.simulated.earlyTimers,
     // These are drawn on demand, because few detectors use them and seeding a random generator is slow.
     get phase() {
       return derivePeriodicCheckPhase(plan, link);

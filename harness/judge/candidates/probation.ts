@@ -21,6 +21,17 @@ export function measureProbation(
   return probeProbation(definition, params, interval, 0);
 }
 
+/** Like `measureProbation`, for a row of a run, which may be that of an observer. */
+export function findProbation(
+  { params, pattern }: Candidate,
+  definition: DetectorDefinition,
+  interval: Ms,
+): number {
+  return pattern?.kind === 'observer'
+    ? pattern.traits.probation
+    : measureProbation(definition, params, interval);
+}
+
 const probeProbation = cacheDetectorProbe((definition, params, interval): number => {
   try {
     const short = measureWaits(definition.create(params, { interval }), interval, 1);

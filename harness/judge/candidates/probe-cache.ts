@@ -35,3 +35,13 @@ export function cacheDetectorProbe<Result>(probe: DetectorProbe<Result>): Detect
 function haveSameElements(a: readonly unknown[], b: readonly unknown[]): boolean {
   return a.length === b.length && a.every((value, i) => value === b[i]);
 }
+
+/**
+ * Returns a key for the string and boolean parameters, which can select other code. Numeric parameters rarely do,
+ * and a search tries thousands of their values.
+ */
+export function identifyCodeVariant(params: Candidate['params']): string {
+  return Object.values(params)
+    .filter((value) => typeof value === 'string' || typeof value === 'boolean')
+    .join();
+}

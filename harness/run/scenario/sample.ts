@@ -42,12 +42,15 @@ const SIZE_INDEPENDENT_FAULTS: readonly string[] = [
  * Removes `topology.sample` if a sample cannot stand for all senders. Throws if there are then too many
  * senders to simulate.
  */
-export function dropUnrepresentativeSenderSample(request: ScenarioLoadRequest): ScenarioLoadRequest {
+export function dropUnrepresentativeSenderSample(
+  request: ScenarioLoadRequest,
+  hasObserver: boolean,
+): ScenarioLoadRequest {
   const { parsed } = request;
   const { topology } = parsed.body;
   if (topology.shape !== 'star') return request;
   const { sample = Infinity, ...whole } = topology;
-  const obstacle = sample < whole.senders ? findSamplingObstacle(request) : NO_SAMPLE;
+  const obstacle = sample < whole.senders ? findSamplingObstacle(request, hasObserver) : NO_SAMPLE;
   if (obstacle === undefined) return request;
   if (whole.senders > MAX_SIMULATED_SENDERS) {
     const message = `over ${MAX_SIMULATED_SENDERS} senders can only be sampled, but ${obstacle.why}`;
@@ -67,11 +70,15 @@ interface SamplingObstacle {
 
 const NO_SAMPLE: SamplingObstacle = { why: 'the topology has no `sample`', fix: 'add `sample: 50`' };
 
-function findSamplingObstacle(request: ScenarioLoadRequest): SamplingObstacle | undefined {
+function findSamplingObstacle(
+  request: ScenarioLoadRequest,
+  hasObserver: boolean,
+): SamplingObstacle | undefined {
   const { capabilities, overrides } = request;
   const { body } = request.parsed;
   if (overrides.systems || (overrides.patterns ?? body.heartbeat.pattern).length > 0)
     return { why: 'the nodes of a protocol or a system depend on each other', fix: 'test detectors' };
+  if (hasObserver) return { why: 'one instance of an observer serves them all', fix: 'test a `monitor`' };
   if (capabilities.cluster !== 'simulated') return { why: 'a live run has no sample', fix: 'add --simulate' };
   if (overrides.network !== undefined && parseDuration(overrides.network) === undefined)
     return { why: '--network makes the links differ', fix: 'describe the network with faults' };

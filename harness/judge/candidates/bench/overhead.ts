@@ -8,9 +8,9 @@ import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { DetectorOverhead, MeasuredOverhead } from '../../../base/measured.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
-import { isRealSystem } from '../../../base/subject.ts';
+import { hidesHeartbeats, isRealSystem } from '../../../base/subject.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
-import { isExternalProgram, isObjectDetector } from '../kinds.ts';
+import { isExternalProgram, isObjectDetector, withoutOwnTrials } from '../kinds.ts';
 import { loadDetector } from '../load.ts';
 import { getProcessCpuTime } from './cpu-time.ts';
 import { buildOverheadCacheKey, type DetectorMeasurementRequest } from './memory.ts';
@@ -92,10 +92,11 @@ function whyNotMeasured(uses: readonly ConfigurationToMeasure[]): string | undef
   return whyImpossible(uses[0]!.candidate) ?? uses.find((use) => use.notMeasured !== undefined)?.notMeasured;
 }
 
-function whyImpossible({ file, pattern, modelOf }: Candidate): string | undefined {
+function whyImpossible({ file, pattern, modelOf, isMonitor }: Candidate): string | undefined {
   if (isRealSystem(pattern)) return 'flatline cannot measure the detector inside a real system';
   if (modelOf !== undefined) return 'a model does not have the overhead of the real system';
-  if (pattern?.counts !== undefined) return 'this protocol does not use a detector';
+  if (pattern?.kind === 'observer' && !isMonitor) return 'an observer runs only in its own trials';
+  if (hidesHeartbeats(pattern)) return 'this protocol does not use a detector';
   if (isExternalProgram(file)) return 'the detector is an external program';
   if (isObjectDetector(file))
     return 'the detector was passed as an object; pass the path of its file to measure it in isolation';
@@ -119,7 +120,9 @@ export class DetectorMeter {
     this.#limits = limits;
   }
 
-  async costOf({ candidate, interval }: DetectorMeasurementRequest): Promise<DetectorCpuAndMemoryCost> {
+  async costOf(request: DetectorMeasurementRequest): Promise<DetectorCpuAndMemoryCost> {
+    const { interval } = request;
+    const candidate = withoutOwnTrials(request.candidate);
     const source = candidate.file ?? candidate.detector;
     const isBuiltIn = candidate.file === undefined;
     const thread = isBuiltIn ? builtInThread : this.#fileThread;

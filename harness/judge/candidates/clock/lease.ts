@@ -18,10 +18,10 @@ export function releaseStandIns(): void {
 }
 
 /** Runs a replay. Once one of its calls has needed the stand-ins, they stay, because a swap costs more than a call. */
-export function keepStandIns(replay: () => void): void {
+export function keepStandIns<T>(replay: () => T): T {
   leaseCount++;
   try {
-    replay();
+    return replay();
   } finally {
     releaseStandIns();
   }

@@ -8,6 +8,7 @@ import type { Detector } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { UpcomingHeartbeats } from '../../../base/upcoming-heartbeats.ts';
 import { DAY } from '../../../base/util/units.ts';
+import { countDeferredWork, watchDeferredWork } from '../clock/deferred-work.ts';
 import { callAtTrialTime } from '../clock/stand-ins.ts';
 import { MonitorInstance, type MonitorSource, type Reaction } from './instance.ts';
 import { MAX_HISTORY_HEARTBEATS, Scouts, Snapshot } from './scouts.ts';
@@ -65,7 +66,7 @@ export class MonitorDetector implements Detector {
     const upcoming = this.#upcoming!;
     const row = this.#row++;
     if (row === this.#batchEnd)
-      callAtTrialTime(at, this.#options.timeOfDay, () => this.#replayBatch(upcoming, row));
+      callWatched(this.#source, at, this.#options.timeOfDay, () => this.#replayBatch(upcoming, row));
     const deadline = this.#deadlines[row - this.#batchStart]!;
     const trustedAt = this.#trustTimes.size > 0 ? this.#trustTimes.get(row) : undefined;
     if (trustedAt === undefined) return deadline;
@@ -116,7 +117,7 @@ export class MonitorDetector implements Detector {
   /** Whether a timer may still change the deadline, or restore trust, by the horizon. */
   #mayReactBy(original: MonitorInstance, horizon: Ms): boolean {
     const { timers } = original;
-    if (timers.pending.length === 0 || timers.nextDue > horizon) return false;
+    if (!timers.hasTimerDueBy(horizon)) return false;
     return !original.suspects || (original.isOnProbation && this.restoresTrustByTimer);
   }
 
@@ -135,6 +136,17 @@ export class MonitorDetector implements Detector {
     if (trustedAt === undefined) return;
     this.#trustTimes.set(row, trustedAt);
     this.restoresTrustByTimer = true;
+  }
+}
+
+/** Runs a part of a replay. Deferred work replaces any error, which may be only its consequence. */
+function callWatched(source: MonitorSource, at: Ms, timeOfDay: Ms, replay: () => void): void {
+  watchDeferredWork();
+  const before = countDeferredWork();
+  try {
+    callAtTrialTime(at, timeOfDay, replay);
+  } finally {
+    if (countDeferredWork() > before) source.onInexactReplay('deferred work');
   }
 }
 
@@ -160,8 +172,8 @@ export function runUntilForgotten(source: MonitorSource, arrivals: readonly Ms[]
     const instance = new MonitorInstance(source, arrivals[0]!);
     const { timers } = instance;
     for (const [seq, at] of arrivals.entries()) instance.hear(at, seq, at);
-    for (let fired = 0; fired < MAX_TIMERS_UNTIL_FORGOTTEN && timers.pending.length > 0; fired++)
-      instance.fireNext(Number.POSITIVE_INFINITY);
+    for (let fired = 0; fired < MAX_TIMERS_UNTIL_FORGOTTEN && timers.size > 0;)
+      if (instance.fireNext(Number.POSITIVE_INFINITY)) fired++;
     // A pause lets a day pass with a single round of each sweep.
     for (const until of [timers.now + DAY, timers.now + 2 * DAY]) {
       instance.stalls = [{ from: timers.now, until }];

@@ -3,9 +3,10 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import type { Monitor, MonitorContext } from '../../../base/monitor.ts';
 import { partitionPoint } from '../../../base/stats/arrays.ts';
 import { TIME_EPSILON_MS, type TimeSpan } from '../../../trace/timeline.ts';
-import { activateTimers, hasActiveTimers } from '../clock/stand-ins.ts';
-import { refuseMonitor } from './refusal.ts';
-import { TimerQueue } from './timers.ts';
+import { activateTimers, getActiveTimers } from '../clock/stand-ins.ts';
+import { TimerQueue } from '../clock/timers.ts';
+
+export type InexactReplayCause = 'deferred work' | 'trust in a silent peer';
 
 /** One configuration of a monitor, on one link. */
 export interface MonitorSource {
@@ -15,8 +16,11 @@ export interface MonitorSource {
   readonly getPhase: () => number;
   /** The silence after which a monitor that still trusts its peer counts as never suspecting it. */
   readonly maxSilence: Ms;
+  readonly earlyTimers: boolean | undefined;
   /** Called if the monitor reports outside the heartbeats and timers of its own instance. */
   readonly onStrayReport: () => void;
+  /** Called if the monitor does what a replay cannot follow. Throws, unless that is known to be harmless. */
+  readonly onInexactReplay: (cause: InexactReplayCause) => void;
 }
 
 /** What a monitor does between a heartbeat and the next, or in the silence after it. */
@@ -29,6 +33,8 @@ export interface Reaction {
 
 /** Single timers cost little, so this many fire even beyond `maxSilence`. A wrong unit then shows as a deadline. */
 const MIN_SILENT_TIMERS = 100;
+/** More pending timers for one peer are a leak. A judgement call. */
+export const MAX_PENDING_TIMERS_PER_PEER = 10_000;
 
 export class MonitorInstance implements Reaction {
   readonly timers: TimerQueue;
@@ -45,16 +51,19 @@ export class MonitorInstance implements Reaction {
 
   /** Creates the instance just before the heartbeat at `at`. Its sweeps are not aligned with that heartbeat. */
   constructor(source: MonitorSource, at: Ms) {
-    const timers = new TimerQueue(at);
+    const timers = new TimerQueue(at, {
+      maxPending: MAX_PENDING_TIMERS_PER_PEER,
+      firesEarly: source.earlyTimers,
+    });
     const report = (suspects: boolean) => (): void =>
-      hasActiveTimers(timers) ? this.#report(suspects) : source.onStrayReport();
+      getActiveTimers() === timers ? this.#report(suspects) : source.onStrayReport();
     this.timers = timers;
     this.#source = source;
     activateTimers(timers);
     this.#monitor = source.create({ suspect: report(true), trust: report(false) });
     if (typeof this.#monitor?.heartbeat !== 'function')
       throw new TypeError('monitor() must return an object with a heartbeat() method');
-    for (const timer of [...timers.pending]) {
+    for (const timer of timers.collectPending()) {
       const period = timer.repeats ? timer.delay : Math.min(timer.delay, source.interval);
       timers.schedule(timer, timer.due - source.getPhase() * period);
     }
@@ -82,42 +91,38 @@ export class MonitorInstance implements Reaction {
 
   /** Fires the timers that are due before a heartbeat at `arrival`. As in a replay, the heartbeat wins a tie. */
   runUntil(arrival: Ms): void {
-    while (this.timers.nextDue <= arrival - TIME_EPSILON_MS) this.fireNext(arrival);
+    while (this.timers.nextExpiry <= arrival - TIME_EPSILON_MS) this.fireNext(arrival);
   }
 
   /** Fires timers until one raises a suspicion, as after a crash. */
   runInSilence(): Reaction {
     const { timers } = this;
     const end = timers.now + this.#source.maxSilence;
-    for (let fired = 0; timers.pending.length > 0 && !this.#hasTimerSuspected; fired++) {
-      if (fired >= MIN_SILENT_TIMERS && timers.nextDue > end) break;
-      this.fireNext(Number.POSITIVE_INFINITY);
+    for (let fired = 0; timers.size > 0 && !this.#hasTimerSuspected;) {
+      if (fired >= MIN_SILENT_TIMERS && timers.nextExpiry > end) break;
+      if (this.fireNext(Number.POSITIVE_INFINITY)) fired++;
     }
     return this;
   }
 
-  /** As in Node.js, a timer that falls due in a pause fires once at its end, before the waiting heartbeats. */
-  fireNext(nextArrival: Ms): void {
+  /**
+   * Advances to the next expiry, and returns whether a timer fired. As in Node.js, a timer that falls due in a
+   * pause fires once at its end, before the waiting heartbeats.
+   */
+  fireNext(nextArrival: Ms): boolean {
     const { timers, stalls } = this;
-    const timer = timers.pending[0]!;
-    const { due } = timer;
+    const expiry = timers.nextExpiry;
     const stall =
-      stalls.length > 0 ? stalls[partitionPoint(stalls.length, (i) => stalls[i]!.until < due)] : undefined;
-    const firesAt = stall && stall.from < due ? Math.min(stall.until, nextArrival) : due;
-    timers.remove(timer);
+      stalls.length > 0 ? stalls[partitionPoint(stalls.length, (i) => stalls[i]!.until < expiry)] : undefined;
+    const firesAt = stall && stall.from < expiry ? Math.min(stall.until, nextArrival) : expiry;
     timers.now = Math.max(timers.now, firesAt);
-    this.#due = due;
+    const timer = timers.takeDue();
+    if (!timer) return false;
+    this.#due = timer.due;
     activateTimers(timers);
-    Reflect.apply(timer.callback, timer, timer.args);
-    if (timer.repeats) timer.refresh();
+    timers.fire(timer);
     this.#poll();
-  }
-
-  /** Returns the opinion as it is now, even if it has changed outside a heartbeat or timer. */
-  readOpinion(): boolean {
-    activateTimers(this.timers);
-    this.#poll();
-    return this.suspects;
+    return true;
   }
 
   #poll(): void {
@@ -134,8 +139,7 @@ export class MonitorInstance implements Reaction {
       this.#hasTimerSuspected = true;
       return;
     }
-    if (this.#hasTimerSuspected)
-      throw refuseMonitor('suspects a peer and trusts it again, with no heartbeat in between');
+    if (this.#hasTimerSuspected) this.#source.onInexactReplay('trust in a silent peer');
     this.trustedAt = this.timers.now;
     this.deadline = Number.POSITIVE_INFINITY;
   }

@@ -5,6 +5,7 @@
  */
 import type { Ms } from '../../../base/model/cluster.ts';
 import { TIME_EPSILON_MS, type TimeSpan } from '../../../trace/timeline.ts';
+import type { TimerQueue, VirtualTimer } from '../clock/timers.ts';
 import {
   isSameReaction,
   isSameTime,
@@ -13,7 +14,6 @@ import {
   type Reaction,
 } from './instance.ts';
 import { refuseMonitor } from './refusal.ts';
-import type { VirtualTimer } from './timers.ts';
 
 /** The heartbeats that are kept for scouts. It is over three times a window of 10,000. */
 export const MAX_HISTORY_HEARTBEATS: number = 2 ** 15;
@@ -30,20 +30,33 @@ export class Snapshot {
   readonly timers: VirtualTimer[] = [];
   readonly dues: Ms[] = [];
 
-  take({ suspects, timers: { pending } }: MonitorInstance, heard: number): this {
+  take({ suspects, timers }: MonitorInstance, heard: number): this {
     this.heard = heard;
     this.suspects = suspects;
-    this.count = pending.length;
-    for (let i = 0; i < pending.length; i++) {
-      this.timers[i] = pending[i]!;
-      this.dues[i] = pending[i]!.due;
-    }
+    this.count = timers.size;
+    timers.collectPending(this.timers);
+    for (let i = 0; i < this.count; i++) this.dues[i] = this.timers[i]!.due;
     return this;
   }
 
-  hasTimersOf({ timers: { pending } }: MonitorInstance): boolean {
-    return pending.length === this.count && pending.every(({ due }, i) => isSameTime(due, this.dues[i]));
+  /** Returns the indexes of the timers, in the order in which they were due. */
+  sortByDue(): number[] {
+    const { timers, dues } = this;
+    const indexes = Array.from({ length: this.count }, (_, i) => i);
+    return indexes.sort((a, b) => dues[a]! - dues[b]! || timers[a]!.id - timers[b]!.id);
   }
+
+  hasTimersOf({ timers }: MonitorInstance): boolean {
+    const order = this.sortByDue();
+    const pending = listByDue(timers);
+    return (
+      pending.length === this.count && pending.every(({ due }, i) => isSameTime(due, this.dues[order[i]!]))
+    );
+  }
+}
+
+function listByDue(timers: TimerQueue): VirtualTimer[] {
+  return timers.collectPending().sort((a, b) => a.due - b.due || a.id - b.id);
 }
 
 export class Scouts {
@@ -78,9 +91,7 @@ export class Scouts {
   rebuild(snapshot: Snapshot): MonitorInstance {
     const instance = this.#replay(0, snapshot);
     if (snapshot.hasTimersOf(instance) && instance.suspects === snapshot.suspects) return instance;
-    throw refuseMonitor(
-      'reacts differently to the same heartbeats, as with random delays or state that instances share',
-    );
+    throw refuseMonitor('reacts differently to the same heartbeats, as with state that instances share');
   }
 
   /** Returns the reaction to silence after the snapshot. A scout that is unlike it gets a longer lead-in. */
@@ -120,7 +131,7 @@ function refuseOldState(): Error {
 
 /** Gives the sweeps of a scout that has just started the phase of those in the snapshot. */
 function alignSweeps({ timers }: MonitorInstance, snapshot: Snapshot): void {
-  for (const timer of [...timers.pending]) {
+  for (const timer of timers.collectPending()) {
     const i = snapshot.timers.findIndex(({ delay, isSweep }) => isSweep && delay === timer.delay);
     if (i < 0 || i >= snapshot.count) continue;
     const periods = Math.floor((snapshot.dues[i]! - timers.now + TIME_EPSILON_MS) / timer.delay);
@@ -131,14 +142,15 @@ function alignSweeps({ timers }: MonitorInstance, snapshot: Snapshot): void {
 /** Moves a scout's timers to the times in the snapshot. Returns false if its opinion or its timers are others. */
 function adoptTimers(scout: MonitorInstance, snapshot: Snapshot): boolean {
   const { timers } = scout;
-  if (scout.suspects !== snapshot.suspects || timers.pending.length !== snapshot.count) return false;
-  const unmatched = [...timers.pending];
-  for (let i = 0; i < snapshot.count; i++) {
-    // The callbacks of two instances are different functions with the same source.
-    const code = String(snapshot.timers[i]!.callback);
-    const match = unmatched.findIndex(({ callback }) => String(callback) === code);
-    if (match < 0) return false;
-    timers.schedule(unmatched.splice(match, 1)[0]!, snapshot.dues[i]!);
+  if (scout.suspects !== snapshot.suspects || timers.size !== snapshot.count) return false;
+  // The callbacks of two instances are different functions with the same source.
+  const unmatched = Map.groupBy(listByDue(timers).reverse(), ({ callback }) => String(callback));
+  const moves: [timer: VirtualTimer, due: Ms][] = [];
+  for (const i of snapshot.sortByDue()) {
+    const timer = unmatched.get(String(snapshot.timers[i]!.callback))?.pop();
+    if (!timer) return false;
+    moves.push([timer, snapshot.dues[i]!]);
   }
+  timers.replaceAll(moves);
   return true;
 }

@@ -1,31 +1,36 @@
 /** Gives the definition of a `monitor` its `create`. */
-import type { DeadlineSearchContext, DetectorContext, DetectorDefinition } from '../../../base/detector.ts';
+
+import type { DeadlineSearchContext, DetectorDefinition } from '../../../base/detector.ts';
+import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import type { TimedContext } from '../clock/stand-ins.ts';
-import { cacheDetectorProbe } from '../probe-cache.ts';
+import { cacheDetectorProbe, identifyCodeVariant } from '../probe-cache.ts';
 import { findWrittenTime, getDetectionCeiling } from '../timeout.ts';
 import { createBareMonitor, MonitorDetector } from './detector.ts';
 import type { MonitorSource } from './instance.ts';
 import { probeMonitor } from './probe.ts';
-import { refuseMonitor } from './refusal.ts';
+import { InexactReplayRefusal } from './refusal.ts';
 
 type Params = Record<string, unknown>;
 
 /** Audits then cost at most a third of the original's work, besides the first, which is free. */
 const AUDIT_SPACING = 4;
 
-export const STRAY_REPORT_BEHAVIOUR = 'reports or changes its state after an await, or for another instance';
+type MonitorFunction = NonNullable<DetectorDefinition['monitor']>;
 
-const monitorsWithStrayReports = new WeakSet<NonNullable<DetectorDefinition['monitor']>>();
+const monitorsWithStrayReports = new WeakSet<MonitorFunction>();
+const getHarmlessVariants = memoizeWeak((_: MonitorFunction) => new Set<string>());
 
-export function hasReportedStray({ monitor }: DetectorDefinition): boolean {
-  return monitorsWithStrayReports.has(monitor!);
+/** Lets replays ignore the deferred work of a configuration, and of those that differ from it only in numbers. */
+export function allowDeferredWork({ monitor }: DetectorDefinition, params: Params): void {
+  getHarmlessVariants(monitor!).add(identifyCodeVariant(params));
 }
 
 export function supplyVirtualTimers(definition: DetectorDefinition): DetectorDefinition {
   return {
     ...definition,
     create(params, context: DeadlineSearchContext & TimedContext) {
-      if (hasReportedStray(definition)) throw refuseMonitor(STRAY_REPORT_BEHAVIOUR);
+      if (monitorsWithStrayReports.has(definition.monitor!))
+        throw new InexactReplayRefusal('reports after an await, or for another instance');
       const source = buildMonitorSource(definition, params, context);
       if (context.skipsDeadlineSearch) return createBareMonitor(source);
       return new MonitorDetector(source, {
@@ -41,9 +46,9 @@ export function supplyVirtualTimers(definition: DetectorDefinition): DetectorDef
 export function buildMonitorSource(
   definition: DetectorDefinition,
   params: Params,
-  context: DetectorContext,
+  context: TimedContext,
 ): MonitorSource {
-  const { interval, roundTrip } = context;
+  const { interval, roundTrip, earlyTimers } = context;
   const monitor = definition.monitor!;
   const longestParam = findWrittenTime(definition, params, () => true, interval);
   return {
@@ -52,7 +57,13 @@ export function buildMonitorSource(
     getPhase: () => context.phase ?? 0,
     // A timeout may start at the end of another one.
     maxSilence: 2 * getDetectionCeiling(interval, longestParam),
+    earlyTimers,
     onStrayReport: () => void monitorsWithStrayReports.add(monitor),
+    onInexactReplay(cause) {
+      if (cause === 'trust in a silent peer') throw new InexactReplayRefusal('trusts a silent peer again');
+      if (!getHarmlessVariants(monitor).has(identifyCodeVariant(params)))
+        throw new InexactReplayRefusal('defers work or draws random numbers');
+    },
   };
 }
 

@@ -1,8 +1,10 @@
 /** Works out what a subject could have done in a trial, if the host had not delayed it. */
+
 import { targetsLinks } from '../../../base/effects.ts';
 import type { Expectation } from '../../../base/model/checks.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { lowerBound, upperBound } from '../../../base/stats/arrays.ts';
+import { isDetector } from '../../../base/subject.ts';
 import {
   hasOverlappingSpan,
   intersectSpans,
@@ -120,7 +122,7 @@ export class DelayCorrection {
 
   /** Returns the delays that can affect a link. In a protocol or a system, those of any node can. */
   #selectOnLink({ observation: { link } }: ObserverPeerPair): readonly HostDelay[] {
-    if (this.#trial.plan.pattern) return this.delays;
+    if (!isDetector(this.#trial.plan.pattern)) return this.delays;
     return this.delays.filter((delay) => delay.part !== 'node' || [link.from, link.to].includes(delay.node));
   }
 
@@ -130,7 +132,8 @@ export class DelayCorrection {
     delays: readonly HostDelay[],
   ): boolean {
     const { plan, end } = this.#trial;
-    if (plan.pattern?.counts) {
+    // Only the arrivals of heartbeats show how late a sign of life was.
+    if (plan.pattern?.counts && !(plan.pattern.kind === 'observer' && plan.pattern.traits.takesHeartbeats)) {
       const timeLeft = truth.lives.findLast((life) => life.from <= from)!.until - from;
       const neverRecovers =
         until > end.end && timeLeft > (truth.allowance?.afterRecovery ?? this.#reactionTime);
@@ -139,7 +142,8 @@ export class DelayCorrection {
     // A detector's deadline is known, so the delays must add up to the time by which the heartbeat missed it.
     const next = lowerBound(fresh.at, from);
     // The late heartbeat was due one interval after the previous one. A protocol may send at any time.
-    const dueAt = (fresh.sentAt[next - 1] ?? 0) + (plan.pattern ? 0 : plan.scenario.heartbeat.interval);
+    const dueAt =
+      (fresh.sentAt[next - 1] ?? 0) + (isDetector(plan.pattern) ? plan.scenario.heartbeat.interval : 0);
     const gap = { from: dueAt, until: fresh.at[next] ?? end.end };
     const inGap = selectDelays(delays, gap.from, gap.until);
     const lostTime = totalSpanDuration(intersectSpans(mergeSpans(inGap), [gap]));

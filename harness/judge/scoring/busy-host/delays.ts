@@ -19,7 +19,12 @@ export function listHostDelays(trial: RecordedTrial): HostDelay[] {
   if (trial.cluster === 'simulated') return [];
   const measured = [
     ...(trial.end.hostDelays ?? []),
-    ...trial.nodes.flatMap(({ id, lags }) => toDelays(lags, { part: 'node', node: id })),
+    ...trial.nodes.flatMap(({ id, lags }) =>
+      toDelays(
+        lags.filter(({ isBySubject }) => !isBySubject),
+        { part: 'node', node: id },
+      ),
+    ),
     // Only for a real system does the process that injects the faults also carry packets.
     ...(trial.cluster === 'real' ? toDelays(trial.harnessLags, { part: 'relay' }) : []),
     ...listLateFaults(trial),

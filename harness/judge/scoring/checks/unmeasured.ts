@@ -4,7 +4,7 @@
  */
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { ClusterKind } from '../../../base/model/cluster.ts';
-import { isRealSystem } from '../../../base/subject.ts';
+import { hidesHeartbeats, isDetector, isRealSystem } from '../../../base/subject.ts';
 import { isExternalProgram } from '../../candidates/kinds.ts';
 
 /** The candidate that a threshold is applied to, and the kind of run that it is in. */
@@ -40,10 +40,12 @@ export const explainIfNoClientWrites: MetricPrecondition = (subject) =>
     : undefined);
 
 export const explainIfNotPattern: MetricPrecondition = ({ candidate }) =>
-  candidate.pattern ? undefined : `this metric needs a protocol; run with --pattern, or ${MOVE_HINT} has one`;
+  !isDetector(candidate.pattern)
+    ? undefined
+    : `this metric needs a protocol; run with --pattern, or ${MOVE_HINT} has one`;
 
 export const explainIfNotDetector: MetricPrecondition = ({ candidate }) =>
-  candidate.pattern
+  !isDetector(candidate.pattern)
     ? `this metric needs a detector without a protocol or a system; ${MOVE_HINT} has one`
     : undefined;
 
@@ -61,7 +63,7 @@ export const explainIfNotSimulatedPattern: MetricPrecondition = (subject) =>
 export const explainIfStateSizeUnmeasured: MetricPrecondition = ({ candidate }) => {
   if (isRealSystem(candidate.pattern))
     return `flatline cannot measure the memory per peer of a real system; ${MOVE_HINT} has no system`;
-  if (candidate.pattern?.counts !== undefined)
+  if (hidesHeartbeats(candidate.pattern))
     return 'this protocol does not use a detector, so there is no per-peer state to measure; select other configurations with a tag, such as {detector:phi}';
   if (isExternalProgram(candidate.file))
     return 'flatline cannot measure the memory of a detector that runs as a program; select other configurations with a tag, such as {detector:phi}';

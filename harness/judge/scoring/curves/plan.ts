@@ -70,6 +70,8 @@ export function planCurves(
   const rows = candidates.flatMap((candidate, i) => {
     // A model gets no curve, because its settings are those of its system. Nor does a fit's reference row.
     if (candidate.modelledSystem !== undefined || request.references.includes(candidate.label)) return [];
+    // The curve of an observer is made of rows.
+    if (candidate.pattern) return [];
     const definition = definitions[i]!;
     return { candidate, definition, margin: chooseMargin(candidate, definition, request) };
   });

@@ -15,6 +15,7 @@ import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { ActualFaultTiming, RecordedTrial } from '../../../trace/trace.ts';
 import { listHostDelays } from '../busy-host/delays.ts';
+import { listBlockedSpans } from '../trial/blocked-observer.ts';
 
 /**
  * A heartbeat that is sent within this time of the start or end of a network fault may or may not be affected
@@ -255,7 +256,11 @@ export function findBusyHostSpans(trial: RecordedTrial): TimeSpan[] {
   if (cluster !== 'simulated') {
     const observers = new Set(listCarryingLinks(plan.scenario.heartbeat, plan.links).map(({ to }) => to));
     const delays = listHostDelays(trial).filter(({ part }) => part !== 'fault');
-    return mergeSpans(delays.filter((delay) => delay.part !== 'node' || observers.has(delay.node)));
+    // A message arrives when its observer reads it, so an observer that blocks would seem to have a slow link.
+    return mergeSpans([
+      ...delays.filter((delay) => delay.part !== 'node' || observers.has(delay.node)),
+      ...trial.nodes.flatMap(listBlockedSpans),
+    ]);
   }
   const wait = maxCpuWait(plan.faultEvents);
   const spans = faultRecords

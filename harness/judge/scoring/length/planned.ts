@@ -3,6 +3,7 @@
 import type { Threshold } from '../../../base/model/checks.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import { findMax, findMin, sumBy } from '../../../base/stats/arrays.ts';
+import { isDetector } from '../../../base/subject.ts';
 import { isJudgedOnAssumedCrashes, limitsBothKindsOfCrash } from '../assumed-crashes/scenarios.ts';
 import { isBudgetDecidedByCalculation, isThresholdDecidedByCalculation } from '../calculation/coverage.ts';
 import { estimatePlannedSampleSize } from '../checks/planned-sample.ts';
@@ -42,7 +43,12 @@ function findJudgedShare(
   { candidates, planOf }: PlannedScenario,
   { metric, clusterLinks }: Threshold,
 ): number {
-  if (metric !== 'false_positive_rate' || clusterLinks || candidates.some(({ pattern }) => pattern)) return 1;
+  if (
+    metric !== 'false_positive_rate' ||
+    clusterLinks ||
+    candidates.some(({ pattern }) => !isDetector(pattern))
+  )
+    return 1;
   const plan = planOf(0);
   return findMin(groupLinksByFaults(plan).map(({ length }) => length)) / plan.links.length;
 }

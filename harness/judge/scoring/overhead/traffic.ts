@@ -15,6 +15,7 @@ import {
 } from '../../../base/stats/intervals.ts';
 import { studentQuantile } from '../../../base/stats/rates.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
+import { isDetector } from '../../../base/subject.ts';
 import { computeWireCost } from '../../../base/wire.ts';
 import { APPLICATION_MESSAGE_KIND } from '../../../catalogue/patterns/define.ts';
 import { totalSpanDuration } from '../../../trace/timeline.ts';
@@ -139,7 +140,7 @@ export class TrafficTally extends CompositeTally<ReturnType<typeof emptyTrafficT
   }
 
   add(trial: RecordedTrial): void {
-    if (trial.plan.pattern !== undefined) return;
+    if (!isDetector(trial.plan.pattern)) return;
     const { all } = this;
     const areDatagrams = this.#areDatagrams && trial.plan.scenario.heartbeat.transport === 'oneshot';
     for (const { messages, bytes, wireBytes = 0 } of Object.values(getTrialTraffic(trial))) {

@@ -15,6 +15,7 @@ import type { LinkTimeline, TruthSpan } from '../../../base/result/timeline.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 import { findLastStartedSpanIndex, lowerBound } from '../../../base/stats/arrays.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
+import { isDetector } from '../../../base/subject.ts';
 import { formatTrialName } from '../../../base/trial-number.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { resolvePartitionKind } from '../../../catalogue/faults/partition.ts';
@@ -120,7 +121,7 @@ export class ScenarioDescriptionTally extends CompositeTally<ReturnType<typeof c
     const { complete, failed, interrupted, heard, excluded, opened, lives, acceptedAtSteps } = this.all;
     const subject = getSubjectKind({
       cluster,
-      ...(plan.pattern && { nodes: plan.nodes.length }),
+      ...(!isDetector(plan.pattern) && { nodes: plan.nodes.length }),
       ...(plan.pattern?.kind === 'connection' && { testsConnections: true }),
     });
     return {
@@ -147,12 +148,12 @@ export class ScenarioDescriptionTally extends CompositeTally<ReturnType<typeof c
       ...pickExchange(heartbeat),
       ...(cluster !== 'real' && { heartbeatBytes: heartbeat.bytes }),
       pattern: heartbeat.pattern.join(', ') || 'push',
-      topology: plan.pattern
+      topology: !isDetector(plan.pattern)
         ? `${plan.nodes.length} nodes`
         : topology.shape === 'star'
           ? `${pluralize(topology.senders, 'sender')} → 1 observer`
           : `${topology.nodes} nodes, all to all`,
-      ...(plan.pattern && { nodes: plan.nodes.length }),
+      ...(!isDetector(plan.pattern) && { nodes: plan.nodes.length }),
       truth: scenario.truth,
       warmup: plan.scenario.warmup,
       rewarm: getRewarmDuration(this.#first!),

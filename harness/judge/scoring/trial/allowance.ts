@@ -3,11 +3,13 @@
  * constant fits all subjects. A detector can trust a peer as soon as heartbeats arrive, whereas SWIM waits
  * for its next reconnect.
  */
+
 import { targetsLinks } from '../../../base/effects.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
+import { hidesHeartbeats } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { FreshHeartbeats } from '../../candidates/fresh.ts';
 
@@ -91,7 +93,7 @@ export const resolveAllowance: (plan: TrialPlan) => Allowance | undefined = memo
   });
   // A protocol or system that makes its own decisions does not report which heartbeats it received, so only a
   // time limit can apply.
-  if (pattern?.counts) {
+  if (hidesHeartbeats(pattern)) {
     if (override !== undefined) return { afterRecovery: override };
     return patternAllowance === undefined ? undefined : withLimit(patternAllowance);
   }

@@ -95,7 +95,6 @@ export class DeadlineSampler {
 
   /** @param deadlines the deadline after each of `rows` */
   summarize(deadlines: readonly Ms[]): DeadlineSample {
-    const counts = new Array<number>(BLOCKS_PER_RUN).fill(0);
     const pauses: Ms[] = [];
     const blocks: number[] = [];
     for (let i = 0; i < deadlines.length; i++) {
@@ -103,20 +102,30 @@ export class DeadlineSampler {
       if (Number.isNaN(punctualArrival)) continue;
       pauses.push(roundToMicroseconds(computeToleratedPause(deadlines[i]!, punctualArrival)));
       blocks.push(this.#blocks[i]!);
-      counts[this.#blocks[i]!]!++;
     }
-    const kept = [...pauses.keys()]
-      .sort((a, b) => pauses[a]! - pauses[b]! || blocks[a]! - blocks[b]!)
-      .slice(0, this.#capacity);
-    return {
-      link: this.#link,
-      counts,
-      shortest: kept.map((i) => pauses[i]!),
-      blocks: kept.map((i) => blocks[i]!),
-      capacity: this.#capacity,
-      age: this.#age,
-    };
+    return keepShortestPauses(pauses, blocks, { link: this.#link, capacity: this.#capacity, age: this.#age });
   }
+}
+
+/** @param blocks the block of time of each pause */
+export function keepShortestPauses(
+  pauses: readonly Ms[],
+  blocks: readonly number[],
+  { link, capacity, age }: Pick<DeadlineSample, 'link' | 'capacity' | 'age'>,
+): DeadlineSample {
+  const counts = new Array<number>(BLOCKS_PER_RUN).fill(0);
+  for (const block of blocks) counts[block]!++;
+  const kept = [...pauses.keys()]
+    .sort((a, b) => pauses[a]! - pauses[b]! || blocks[a]! - blocks[b]!)
+    .slice(0, capacity);
+  return {
+    link,
+    counts,
+    shortest: kept.map((i) => pauses[i]!),
+    blocks: kept.map((i) => blocks[i]!),
+    capacity,
+    age,
+  };
 }
 
 export interface BoundedPause extends ToleratedPause, ConfidenceBounds {}

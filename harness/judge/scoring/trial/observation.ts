@@ -87,6 +87,10 @@ export interface PairScoringContext {
    * incomplete cluster, and is not scored.
    */
   readonly restarts?: readonly TimeSpan[];
+  /** Whether the observer pings its peers, and so must detect the crash of one that it never heard (default: false). */
+  readonly isProbed?: boolean;
+  /** When the observer reported the peer as suspected before it had heard from it. No rewarm period excuses that. */
+  readonly unheardSuspicionAt?: Ms | undefined;
   /** The time at which the trial ended. */
   readonly end: Ms;
   /** True if the trial ended earlier than planned, which may have cut a detection short. */
@@ -296,6 +300,11 @@ function findFalsePositives(
   time: ObservedTimeSpans,
 ): FalsePositive[] {
   const falsePositives: FalsePositive[] = [];
+  const { unheardSuspicionAt: unheardAt } = view;
+  if (unheardAt !== undefined && isInObserverRewarm(view, time, unheardAt)) {
+    const [suspicion] = opinion.spans('suspect', unheardAt, view.end);
+    if (suspicion?.from === unheardAt) falsePositives.push(classifySuspicion(view, suspicion, time.excused));
+  }
   for (const span of time.alive) {
     for (const suspicion of opinion.spans('suspect', span.from, span.until)) {
       // A suspicion that is already in progress when this period starts began earlier, for example during a
@@ -304,6 +313,12 @@ function findFalsePositives(
     }
   }
   return falsePositives;
+}
+
+/** Whether a scored time is not observed only because the observer has just restarted. */
+function isInObserverRewarm({ truth, scored }: PairScoringContext, time: ObservedTimeSpans, at: Ms): boolean {
+  const wasUp = time.running.some(({ from, until }) => from <= truth.observed.from && at < until);
+  return truth.observed.incarnation > 0 && wasUp && covers(scored, at) && !covers(time.alive, at);
 }
 
 function classifySuspicion(
@@ -374,12 +389,13 @@ function addPersistentSuspicions(
  * in a scored phase, and the observer must be running and have heard from that incarnation.
  */
 function endsInObservableCrash(
-  { truth: { observed }, scored, fresh }: PairScoringContext,
+  { truth: { observed }, scored, fresh, isProbed }: PairScoringContext,
   life: NodeIncarnation,
 ): boolean {
   const crashTime = life.until;
   if (!life.crashed || crashTime < observed.from || crashTime >= observed.until) return false;
   if (!covers(scored, crashTime)) return false;
+  if (isProbed) return true;
   for (let row = lowerBound(fresh.at, life.from); row < fresh.at.length; row++) {
     const sentAt = fresh.sentAt[row]!;
     if (sentAt >= life.from && sentAt <= crashTime) return true;
@@ -461,7 +477,7 @@ export function narrowScoreToPhase(
     crashes: whole.crashes.filter(({ crash }) => crashNames.includes(crash)),
     discarded: imprecise.map((life) => nameCrash(truth, life)),
     falsePositives: whole.falsePositives.filter(({ at, persisted }) =>
-      covers(persisted ? scored : alive, at),
+      covers(persisted || at === view.unheardSuspicionAt ? scored : alive, at),
     ),
     observedTime,
     persistent: whole.persistent

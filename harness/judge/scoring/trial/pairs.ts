@@ -5,7 +5,7 @@
 
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
-import { getPromise, isRealSystem } from '../../../base/subject.ts';
+import { getPromise, hidesHeartbeats, isRealSystem } from '../../../base/subject.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
@@ -49,7 +49,7 @@ export function buildObserverPeerPairs(trial: RecordedTrial): ObserverPeerPair[]
 export function buildObserverPeerPair(trial: RecordedTrial, observation: Observation): ObserverPeerPair {
   return {
     observation,
-    fresh: trial.plan.pattern?.counts
+    fresh: hidesHeartbeats(trial.plan.pattern)
       ? createPlaceholderHeartbeats(trial, observation)
       : dropStaleHeartbeats(observation),
     truth: buildPairGroundTruth(trial, observation),
@@ -102,7 +102,7 @@ function createPlaceholderHeartbeats(
  */
 export function buildPairScoringInput(
   trial: RecordedTrial,
-  { fresh, truth }: ObserverPeerPair,
+  { observation, fresh, truth }: ObserverPeerPair,
   scored: readonly TimeSpan[],
 ): PairScoringContext {
   const { plan, end } = trial;
@@ -118,12 +118,21 @@ export function buildPairScoringInput(
     interval: plan.scenario.heartbeat.interval,
     end: end.end,
     stopped: end.how !== 'complete',
+    ...(plan.pattern?.kind === 'observer' && {
+      isProbed: !plan.pattern.traits.takesHeartbeats,
+      unheardSuspicionAt: findUnheardSuspicion(observation),
+    }),
     ...(isRealSystem(plan.pattern) && {
       widestBracket: findMaxSystemCrashUncertainty(plan),
       restarts: findNodeRestartSpans(trial),
     }),
   };
   return { ...view, time: computeObservedTime(view) };
+}
+
+function findUnheardSuspicion({ opinions, heard }: Observation): Ms | undefined {
+  const at = opinions[0]!.find(({ state }) => state !== 'trust')?.at;
+  return at !== undefined && at < (heard.at[0] ?? Number.POSITIVE_INFINITY) ? at : undefined;
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Failover } from '../../../base/result/failovers.ts';
 import { findLastStartedSpanIndex, sum } from '../../../base/stats/arrays.ts';
 import { countObservedBlocks, type TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import type { CrashOutcome, DetectionOutcome, PerObserver } from '../../../base/stats/survival.ts';
+import { isDetector } from '../../../base/subject.ts';
 import { countMonitoringPairs } from '../../../base/watching.ts';
 import { intersectSpans, mergeSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -256,7 +257,7 @@ function findMaxPairsPerFault({ plan }: RecordedTrial, scored: readonly TimeSpan
     if (!canCauseFalsePositives || !scored.some((span) => span.from < until && from < span.until)) return 1;
     if (targetsLinks(effect)) return effect.independent ? 1 : listLinksCrossing(plan, effect.links).length;
     if (targetsHost(effect)) return plan.nodes.length * (plan.nodes.length - 1);
-    if (plan.pattern) return 2 * (plan.nodes.length - 1);
+    if (!isDetector(plan.pattern)) return 2 * (plan.nodes.length - 1);
     return plan.links.filter((link) => link.from === effect.node || link.to === effect.node).length;
   });
   // All links replay the same recording, so together they are no more evidence than one.

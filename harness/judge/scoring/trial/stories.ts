@@ -1,8 +1,10 @@
 /** Builds the history of each peer in a trial, one incarnation at a time, for explaining incidents. */
+
 import type { Detector } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { getPatternIntervalOverride } from '../../../base/pattern-interval.ts';
 import type { HeartbeatObstacle } from '../../../base/result/incident.ts';
+import { hidesHeartbeats } from '../../../base/subject.ts';
 import { buildLinkClocks } from '../../../trace/clocks.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
@@ -95,7 +97,7 @@ export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair)
     ...truth.blocked.map((span): HeartbeatObstacle => ({ what: 'link cut', ...span })),
   ].sort((a, b) => a.from - b.from);
   const isUnheard = fresh.at.length === 0;
-  const isImplied = isUnheard || plan.pattern?.counts !== undefined;
+  const isImplied = isUnheard || hidesHeartbeats(plan.pattern);
   const ownInterval = getPatternIntervalOverride(plan.pattern);
   const heard = isUnheard ? createPlaceholderHeartbeat(observation.from) : fresh;
   return splitByIncarnation(link, heard, Math.min(end.end, observation.until)).map(

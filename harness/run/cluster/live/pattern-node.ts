@@ -1,6 +1,8 @@
 /** A live node that runs a protocol, such as SWIM, with real timers and TCP connections. */
+
 import { deserialize, serialize } from 'node:v8';
 import type { Ms, OpinionState } from '../../../base/model/cluster.ts';
+import { readBusyTime } from '../../../base/platform/busy-time.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { HeartbeatSequencer } from '../../../catalogue/patterns/beats.ts';
 import type {
@@ -8,19 +10,19 @@ import type {
   HeartbeatId,
   NodeNumber,
   Pattern,
-  PatternNode,
   PatternTimer,
 } from '../../../catalogue/patterns/define.ts';
 import { PeriodicTimerSchedule } from '../../../catalogue/patterns/schedule.ts';
 import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/live-clock.ts';
+import type { RecordingNode } from '../observer-pattern.ts';
 import type { Heartbeat } from '../push.ts';
 import { UndeclaredBytesEstimator } from '../undeclared-bytes.ts';
 import { encodeFrame, type MessageFrame } from './frames.ts';
 import type { PatternNodeConfig } from './messages.ts';
 import { createFrameSender, type FrameSender } from './transport.ts';
 
-export class LivePatternNode implements PatternNode {
+export class LivePatternNode implements RecordingNode {
   readonly self: NodeNumber;
   readonly size: number;
   readonly interval: Ms;
@@ -59,7 +61,8 @@ export class LivePatternNode implements PatternNode {
     this.#journal = new JournalWriter(journal);
     this.#undeclared = new UndeclaredBytesEstimator(config.frameBytes);
     this.#random = new Rng(...random);
-    this.#lag = new LagProbe(clock, this.#journal, interval, () => undefined);
+    const readSubjectTime = config.role?.peers.length ? readBusyTime : undefined;
+    this.#lag = new LagProbe(clock, this.#journal, interval, () => undefined, readSubjectTime);
     for (const { to, port } of audience) {
       const peer = nodes.indexOf(to);
       const opened = (): void => this.#journal.write({ kind: RECORD_KIND.opened, peer, at: this.now() });
@@ -147,21 +150,36 @@ export class LivePatternNode implements PatternNode {
   }
 
   heard(peer: NodeNumber, beat?: HeartbeatId): void {
-    const { from, message, at } = this.#currentMessage;
+    const { from, message } = this.#currentMessage;
     const { seq, incarnation } = beat ?? this.#beats.next(peer, from, message);
-    this.#journal.write({ kind: RECORD_KIND.heard, peer, seq, incarnation, at, other: message.sentAt });
+    this.recordHeard(peer, seq, incarnation, message.sentAt);
   }
 
   think(peer: NodeNumber, state: OpinionState): void {
     if ((this.#distrusted.get(peer) ?? 'trust') === state) return;
     if (state === 'trust') this.#distrusted.delete(peer);
     else this.#distrusted.set(peer, state);
+    this.recordOpinion(peer, state);
+  }
+
+  recordOpinion(peer: NodeNumber, state: OpinionState): void {
     this.#journal.write({
       kind: RECORD_KIND.thinks,
       flag: JOURNAL_OPINION_STATES.indexOf(state),
       peer,
       at: this.now(),
     });
+  }
+
+  recordSent(observer: NodeNumber, peer: NodeNumber, seq: number): Ms {
+    const at = this.now();
+    this.#journal.write({ kind: RECORD_KIND.signSent, peer, size: observer, seq, at });
+    return at;
+  }
+
+  recordHeard(peer: NodeNumber, seq: number, incarnation: number, sentAt: Ms): void {
+    const { at } = this.#currentMessage;
+    this.#journal.write({ kind: RECORD_KIND.heard, peer, seq, incarnation, at, other: sentAt });
   }
 
   #at(due: Ms, call: () => void): () => void {

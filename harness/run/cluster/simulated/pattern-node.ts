@@ -1,4 +1,5 @@
 /** A simulated node that runs a protocol, such as SWIM. */
+
 import type { Ms, NodeId, OpinionState } from '../../../base/model/cluster.ts';
 import type { Distribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
@@ -12,6 +13,7 @@ import type {
 } from '../../../catalogue/patterns/define.ts';
 import { PeriodicTimerSchedule } from '../../../catalogue/patterns/schedule.ts';
 import type { PatternRecorder } from '../../../trace/pattern-recorder.ts';
+import type { RecordingNode } from '../observer-pattern.ts';
 import type { UndeclaredBytesEstimator } from '../undeclared-bytes.ts';
 import { addRoundedDelay, type QueuedEvent } from './event-queue.ts';
 import type { WaitingMessage } from './inbox.ts';
@@ -52,7 +54,7 @@ export interface PatternNodeEnvironment extends NodeEnvironment {
   }): void;
 }
 
-export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
+export class SimulatedPatternNode extends SimulatedNode implements RecordingNode {
   /**
    * Whether no fault ever affects this node. Most nodes of a large cluster can then take a fast path for each
    * event.
@@ -178,14 +180,28 @@ export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
     const { from, sentAt, beat } = this.#currentMessage;
     this.#beats ??= new HeartbeatSequencer();
     const { seq, incarnation } = explicitBeat ?? this.#beats.next(peer, from, beat);
-    this.#environment.recorder.heard(this.self, peer, this.queue.now(), sentAt, seq, incarnation);
+    this.recordHeard(peer, seq, incarnation, sentAt);
   }
 
   think(peer: NodeNumber, state: OpinionState): void {
     if ((this.#distrusted.get(peer) ?? 'trust') === state) return;
     if (state === 'trust') this.#distrusted.delete(peer);
     else this.#distrusted.set(peer, state);
+    this.recordOpinion(peer, state);
+  }
+
+  recordOpinion(peer: NodeNumber, state: OpinionState): void {
     this.#environment.recorder.recordOpinion(this.queue.now(), this.self, peer, state);
+  }
+
+  recordSent(observer: NodeNumber, peer: NodeNumber, seq: number): Ms {
+    const now = this.queue.now();
+    this.#environment.recorder.recordSentSign(observer, peer, now, seq);
+    return now;
+  }
+
+  recordHeard(peer: NodeNumber, seq: number, incarnation: number, sentAt: Ms): void {
+    this.#environment.recorder.heard(this.self, peer, this.queue.now(), sentAt, seq, incarnation);
   }
 
   // The methods below are called by the simulator.

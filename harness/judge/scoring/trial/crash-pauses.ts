@@ -1,0 +1,50 @@
+/** Reads the tolerated pause of an observer from its real crashes, because it has no deadlines to sample. */
+import { linkName, type Ms } from '../../../base/model/cluster.ts';
+import { getLongestInterval } from '../../../base/model/exchange.ts';
+import { getOwnTrialIndex } from '../../../base/model/parts.ts';
+import type { ObserverTraits } from '../../../base/observer.ts';
+import { lowerBound, upperBound } from '../../../base/stats/arrays.ts';
+import { findBlockOfRun } from '../../../base/stats/block-means.ts';
+import type { CrashOutcome } from '../../../base/stats/survival.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import { type DeadlineSample, keepShortestPauses } from './deadline-sample.ts';
+import { nameCrash } from './observation.ts';
+import type { ObserverPeerPair } from './pairs.ts';
+import { computeToleratedPause } from './tolerated-pause.ts';
+
+/** Enough for the interval of the p1 of 10,000 crashes on one link. */
+const MAX_KEPT_PAUSES = 800;
+
+/** The suspicion of a crashed peer is the deadline after its last heartbeat or reply. */
+export function samplePausesAtCrashes(
+  { plan, end }: RecordedTrial,
+  { observation, fresh, truth }: ObserverPeerPair,
+  crashes: readonly CrashOutcome[],
+  { takesHeartbeats, toleratedPause: maxPause = Number.POSITIVE_INFINITY }: ObserverTraits,
+): DeadlineSample {
+  const { heartbeat, trials } = plan.scenario;
+  const { sentAt: lostAt } = observation.lost;
+  const crashTimes = new Map(truth.lives.map((life) => [nameCrash(truth, life), life.until]));
+  const pauses: Ms[] = [];
+  const blocks: number[] = [];
+  for (const { crash, kind, time, already } of crashes) {
+    if (kind !== 'detected' || already) continue;
+    const suspectedAt = crashTimes.get(crash)! + time;
+    const last = lowerBound(fresh.at, suspectedAt) - 1;
+    if (last < 0) continue;
+    const sentAt = fresh.sentAt[last]!;
+    const nextSentAt = takesHeartbeats
+      ? sentAt + getLongestInterval(heartbeat)
+      : lostAt[upperBound(lostAt, sentAt)];
+    if (nextSentAt === undefined) continue;
+    const punctualArrival = nextSentAt + (fresh.at[last]! - sentAt);
+    pauses.push(roundToMicroseconds(Math.min(maxPause, computeToleratedPause(suspectedAt, punctualArrival))));
+    blocks.push(findBlockOfRun(getOwnTrialIndex(plan), trials, suspectedAt / end.end));
+  }
+  return keepShortestPauses(pauses, blocks, {
+    link: linkName(observation.link),
+    capacity: MAX_KEPT_PAUSES,
+    age: 0,
+  });
+}

@@ -1,0 +1,53 @@
+/** Gives an observer real crashes where a detector gets assumed ones, because it has no deadlines to read. */
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { FaultSpec, ScenarioBody } from '../../base/model/scenario.ts';
+import { crashesAmidSteadyFaults } from '../../judge/scoring/assumed-crashes/scenarios.ts';
+import { CRASH_FAULTS } from '../../judge/scoring/trial/random-faults.ts';
+
+/**
+ * Each sender crashes once in this many intervals, for one of these lengths. With the rewarm period, the shortest
+ * takes a fifth of the observed time. The times do not follow the timeout, so that `compare` can pair the crashes
+ * across an edit.
+ */
+const CRASH_PERIOD_INTERVALS = 200;
+const CRASH_LENGTHS_INTERVALS = [20, 40, 100];
+/** A timeout that is too long for all those lengths multiplies them and the period by this factor. */
+const SCALE_STEP = 4;
+/** A crash lasts at least this many rehearsed timeouts, because faults and other crashes may slow its detection. */
+const MIN_CRASH_TIMEOUTS = 3;
+
+/**
+ * Adds crashes of single senders to the first phase, before any crash of the script.
+ * @param isPauseLimited whether a threshold needs the tolerated pause, which only crashes show
+ */
+export function addSampledCrashes(
+  body: ScenarioBody,
+  candidate: Candidate | undefined,
+  isPauseLimited: boolean,
+): ScenarioBody {
+  const timeout = candidate?.pattern?.kind === 'observer' ? candidate.pattern.traits.timeout : null;
+  if (!timeout || body.topology.shape !== 'star') return body;
+  const [first, ...others] = body.phases;
+  const isCrash = ({ fault }: FaultSpec): boolean => CRASH_FAULTS.includes(fault);
+  const isEligible = first?.score && first.expect.length === 0 && !body.background.some(isCrash);
+  if (!isEligible || !(isPauseLimited || (body.assumeCrashes ?? crashesAmidSteadyFaults(body)))) return body;
+  const needed = MIN_CRASH_TIMEOUTS * timeout.longest;
+  let unit = body.heartbeat.interval;
+  while (unit * CRASH_LENGTHS_INTERVALS.at(-1)! < needed) unit *= SCALE_STEP;
+  const every = unit * CRASH_PERIOD_INTERVALS;
+  const room = Math.min(first.for, ...first.faults.filter(isCrash).map(({ at }) => at));
+  // Staggering delays a sender's crashes by up to one period.
+  const times = Math.floor(room / every) - 1;
+  if (times < 1) return body;
+  const length = unit * CRASH_LENGTHS_INTERVALS.find((intervals) => unit * intervals >= needed)!;
+  const crashes: FaultSpec = {
+    fault: 'crash',
+    node: 'senders',
+    at: 0,
+    every,
+    for: length,
+    times,
+    staggered: true,
+  };
+  return { ...body, phases: [{ ...first, faults: [...first.faults, crashes] }, ...others] };
+}
