@@ -215,8 +215,7 @@ export function runFromOptions(options: RunOptions): Promise<RunResult> {
   const log = (line: string): void => asHostCallback(options.log)?.(line);
   const planAndReplan = (): Promise<RunResult> =>
     withReplanning((inexactLabels) => planAndRun(options, inexactLabels), log);
-  return containCall(() => withLoadingScope(() => withSharedChildren(planAndReplan), log)
-  );
+  return containCall(() => withLoadingScope(() => withSharedChildren(planAndReplan), log));
 }
 
 async function planAndRun(options: RunOptions, inexactLabels: readonly string[]): Promise<RunResult> {

@@ -1,11 +1,13 @@
 /** Converts between the candidates of a run and the subjects and results of a search. */
 
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { MeasuredMarginCurve } from '../../base/result/curves.ts';
 import * as z from 'zod';
 import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { rejectInvalidGrid } from '../../judge/candidates/grid-problems.ts';
-import { isExternalProgram } from '../../judge/candidates/kinds.ts';
+import { isExternalProgram, withoutOwnTrials } from '../../judge/candidates/kinds.ts';
 import {
   formatConfigurationLabel,
   formatWrittenParams,
@@ -21,6 +23,8 @@ export interface FittedCandidate {
   readonly setting: FittedSetting;
   /** The candidate as it was written, if it runs beside the fitted one. */
   readonly defaults?: Candidate;
+  /** For an observer: its curve in each scenario of the group. */
+  readonly curves?: ReadonlyMap<PlannedScenario, MeasuredMarginCurve | undefined>;
 }
 
 export function toSearchSubject({ detector, file, params, writtenParams = {} }: Candidate): SearchSubject {
@@ -32,7 +36,7 @@ export async function findReasonNotToFit(
   interval: Ms,
 ): Promise<NotFittedReason | undefined> {
   if (candidate.modelledSystem !== undefined) return 'model of a system';
-  const definition = await loadDetector(candidate);
+  const definition = await loadDetector(withoutOwnTrials(candidate));
   rejectInvalidGrid(definition, candidate, interval);
   const hasGrid = Object.keys(definition.grid({ interval })).length > 0;
   if (!hasGrid && !definition.family) return 'no grid';
@@ -41,7 +45,19 @@ export async function findReasonNotToFit(
     : undefined;
 }
 
-/** The fitted parameters are parsed from their text, so that the pasted argument gives the same detector. */
+/** The parameters are parsed from their text, so that the pasted argument gives the same detector. */
+export async function withChangedParams(written: Candidate, changes: DetectorFit['changes']): Promise<Candidate> {
+  const { shape } = (await loadDetector(withoutOwnTrials(written))).params;
+  const parsed = Object.entries(changes).map(([name, text]) => [name, z.parse(shape[name]!, text)]);
+  return {
+    ...written,
+    label: formatConfigurationLabel(written.label, toWrittenParams(changes)),
+    writtenLabel: written.label,
+    writtenParams: { ...written.writtenParams, ...toWrittenParams(changes) },
+    params: { ...written.params, ...Object.fromEntries(parsed) },
+  };
+}
+
 export async function applyFit(
   written: Candidate,
   { changes, outcome, heldOut }: DetectorFit,
@@ -51,15 +67,10 @@ export async function applyFit(
   const writtenLabel =
     isReference && written.label === written.detector ? `${written.label} defaults` : written.label;
   const label = formatConfigurationLabel(writtenLabel, toWrittenParams(changes));
-  const writtenParams = { ...written.writtenParams, ...toWrittenParams(changes) };
   const argument = formatFittedArgument(written, changes);
   const setting = { label, writtenLabel, argument, outcome, ...(heldOut.length > 0 && { heldOut }) };
   if (outcome.kind === 'not fitted') return { candidate: { ...written, label }, setting };
-  const definition = await loadDetector(written);
-  const { shape } = definition.params;
-  const fitted = Object.entries(changes).map(([name, text]) => [name, z.parse(shape[name]!, text)]);
-  const params = { ...written.params, ...Object.fromEntries(fitted) };
-  const candidate = { ...written, label, writtenLabel, writtenParams, params };
+  const candidate = await withChangedParams(written, changes);
   // A built-in detector's defaults are nobody's setting, and a further replay of a program is dear.
   if (written.file === undefined || isExternalProgram(written.file)) return { candidate, setting };
   const defaults = { ...written, label: `${written.label} defaults` };

@@ -1,5 +1,6 @@
 /** Puts the results of a fit in the place of a scenario's candidates. */
 
+import { planFittedObservers } from './observers/fitted-trials.ts';
 import type { BudgetFit, FittedSetting, ScenarioFit } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
@@ -84,7 +85,7 @@ export async function withFittedCandidates(
   return {
     ...rest,
     fit,
-    candidates: omitDuplicates(rows.flatMap(({ candidates }) => candidates)),
+    ...(await planFittedObservers(planned, omitDuplicates(rows.flatMap(({ candidates }) => candidates)))),
     again: fitting!.describeCommand(
       canPasteSettings(planned, fit) ? { detectors: settings.map(({ argument }) => argument) } : { others },
     ),
@@ -93,21 +94,22 @@ export async function withFittedCandidates(
 
 /** A cross-check gets the group of the scenario that it repeats. A part with only models has none. */
 function findGroup(
-  { id, repeats, fitting, scenario }: PlannedScenario,
+  { id, repeats, fitting, scenario, candidates }: PlannedScenario,
   groups: readonly FittedGroup[],
 ): FittedGroup | undefined {
   const isOwn = (member: PlannedScenario): boolean =>
-    [id, repeats].includes(member.id) && member.scenario.heartbeat.interval === scenario.heartbeat.interval;
+    [id, repeats].includes(member.id) && member.candidates[0]!.pattern?.label === candidates[0]!.pattern?.label && member.scenario.heartbeat.interval === scenario.heartbeat.interval;
   return fitting && groups.find(({ members }) => members.some(isOwn));
 }
 
 /** @param index the place of the part in the scenario, which its candidates carry if there are several */
 async function listFittedRows(
-  { candidates, fitting, scenario }: PlannedScenario,
+  part: PlannedScenario,
   group: FittedGroup | undefined,
   budgetIndex: number,
   index: number | undefined,
 ): Promise<FittedRows> {
+  const { candidates, fitting, scenario } = part;
   const budget = group?.budgets[budgetIndex];
   // A cross-check can have references of its own.
   const unfitted = await Promise.all(
@@ -116,7 +118,10 @@ async function listFittedRows(
       : candidates.map((model) => applyFit(model, leaveUnfitted('model of a system'))),
   );
   const all = [...(budget?.fitted ?? []), ...unfitted];
-  const settings = all.map(({ setting }) => setting);
+  const settings = all.map(({ setting, curves }) => {
+    const tunedCurve = curves?.get(part);
+    return tunedCurve ? { ...setting, tunedCurve } : setting;
+  });
   const rows = all
     .flatMap(listRowsOfFit)
     .map((candidate) => (index === undefined ? candidate : { ...candidate, part: index }));

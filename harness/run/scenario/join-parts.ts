@@ -48,7 +48,7 @@ function pickRetiming({ retimed, stretch }: PlannedScenario): Pick<PlannedScenar
   return { ...(retimed && { retimed }), ...(stretch && { stretch }) };
 }
 
-function interleaveTrials(
+export function interleaveTrials(
   parts: readonly PlannedScenario[],
 ): Pick<PlannedScenario, 'scenario' | 'trials' | 'planOf' | 'chaos'> {
   const scenarios = parts.map(({ scenario }) => scenario);

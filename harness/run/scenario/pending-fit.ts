@@ -2,6 +2,8 @@
  * Prepares the fit of a scenario's detectors: what `run/fit/` needs to plan the scenario again, or to name
  * it.
  */
+import type { Candidate } from '../../base/model/candidate.ts';
+import { hasObserver } from '../../base/subject.ts';
 import type { MilderNetworks, MilderVariant } from '../../base/fit.ts';
 import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
@@ -39,15 +41,20 @@ export async function preparePendingFit(
   const { interval } = scenario.heartbeat;
   const isSimulated = request.capabilities.cluster === 'simulated';
   // A setting that is not fitted suits only the interval for which it was chosen.
-  const references = interval === parsed.body.heartbeat.interval ? overrides.references : undefined;
+  const hasReferences = interval === parsed.body.heartbeat.interval && !hasObserver(overrides.part?.candidates ?? []);
+  const references = hasReferences ? overrides.references : undefined;
+  const withObserver = (observer: Candidate | undefined): ScenarioOverrides =>
+    observer ? { ...flags, part: { ...overrides.part!, candidates: [observer] } } : flags;
   return {
     references: references ? await resolveCandidatesOrThrow(references, interval) : [],
     budgets: overrides.budget?.looser && listBudgets(overrides.budget),
     milder: findMilder(),
     argument: context.project === undefined && typeof given === 'string' ? given : scenario.name,
-    planTuning: (tuning) =>
+    planObserver: (observer, trials) =>
+      reload(request.capabilities, { ...withObserver(observer), trials, observe: undefined }),
+    planTuning: (tuning, observer) =>
       reload(SIMULATED_CAPABILITIES, {
-        ...flags,
+        ...withObserver(observer),
         tuning,
         trials: tuning.trials,
         seed: seed + SEED_OFFSETS[tuning.purpose],

@@ -64,14 +64,15 @@ function patchWith(holder: object, name: string, replacement: AnyFunction): Patc
 /** An error in a tick or a microtask would otherwise leave the loop of Node.js that runs them. */
 function deferGuarded(defer: AnyFunction, [call, ...args]: [AnyFunction, ...unknown[]]): void {
   const own = turn;
-  if (!own) return defer(call, ...args);
-  defer(() => {
+  const guarded = (): void => {
     try {
       call(...args);
     } catch (error) {
-      own.fail(error);
+      own!.fail(error);
     }
-  });
+  };
+  if (own) defer(guarded);
+  else defer(call, ...args);
 }
 
 function setVirtualImmediate(callback: TimerCallback, ...args: unknown[]): object {

@@ -6,9 +6,9 @@ import * as monitors from '../../../dev/testing/subjects/monitors.js';
 import { callAtTrialTime } from '../clock/stand-ins.ts';
 import { supplyTrialClock } from '../clock/supply.ts';
 import { smokeTestDetector } from '../create.ts';
+import { findReplayability } from '../observers/candidate.ts';
 import { measureProbation } from '../probation.ts';
 import { createReplayTotals, Replay } from '../replay.ts';
-import { rejectAsynchronousMonitor } from './async-work.ts';
 import { MonitorInstance } from './instance.ts';
 import { buildMonitorSource } from './supply.ts';
 
@@ -148,12 +148,9 @@ describe('probation', () => {
   });
 });
 
-describe('refusals', () => {
-  async function admit(source) {
-    const definition = defineDetector(source);
-    if (definition.monitor) await rejectAsynchronousMonitor(definition);
-    smokeTestDetector(supplyTrialClock(definition), {}, 1000);
-  }
+describe('what a replay cannot follow', () => {
+  const classify = (monitor) =>
+    findReplayability({ definition: defineDetector({ monitor }), params: {}, interval: 1000 });
   const restarting = (getDelay, onExpiry) => (_, events) => {
     let timer: NodeJS.Timeout;
     return {
@@ -186,7 +183,7 @@ describe('refusals', () => {
         () => 2500,
         ({ suspect }) => sleep(1).then(suspect),
       ),
-      /node:timers\/promises/,
+      /after an await/,
     ],
     [
       'a random delay',
@@ -194,7 +191,7 @@ describe('refusals', () => {
         () => 2500 + 1000 * Math.random(),
         ({ suspect }) => suspect(),
       ),
-      /random delays/,
+      /at random/,
     ],
     [
       'trust in a silent peer',
@@ -202,13 +199,15 @@ describe('refusals', () => {
         () => 2500,
         ({ suspect, trust }) => [suspect(), setTimeout(trust, 3000)],
       ),
-      /trusts it again/,
+      /trusts a silent peer again/,
     ],
-  ])('%s is refused, with the route through --system', async (_, monitor, cause) => {
-    await expect(admit({ monitor })).rejects.toMatchObject({
-      code: 'unsupported',
-      message: expect.stringMatching(new RegExp(`${cause.source}.*--system`)),
-    });
+  ])('%s is noticed', async (_, monitor, cause) => {
+    expect(await classify(monitor)).toEqual({ kind: 'inexact', why: expect.stringMatching(cause) });
+  });
+
+  test('a monitor that only prints is replayed exactly', async () => {
+    const onExpiry = ({ suspect }) => [console.log('down'), suspect()];
+    expect(await classify(restarting(() => 2500, onExpiry))).toEqual({ kind: 'exact' });
   });
 
   test('work after an await that changes no opinion is accepted', async () => {
@@ -217,7 +216,7 @@ describe('refusals', () => {
       suspect();
       logged.push(await Promise.resolve('down'));
     };
-    await admit({ monitor: restarting(() => 2500, onExpiry) });
+    expect(await classify(restarting(() => 2500, onExpiry))).toEqual({ kind: 'harmless' });
     expect(logged).toContain('down');
   });
 
@@ -226,7 +225,8 @@ describe('refusals', () => {
       let level = 0;
       return { heartbeat: () => void setTimeout(() => (level = 1), 2500), suspicion: () => level };
     };
-    await expect(admit({ level: { threshold: () => 1, create } })).rejects.toMatchObject({
+    const definition = supplyTrialClock(defineDetector({ level: { threshold: () => 1, create } }));
+    await expect(Promise.try(() => smokeTestDetector(definition, {}, 1000))).rejects.toMatchObject({
       code: 'unsupported',
       fix: expect.stringContaining('monitor(params, { suspect, trust })'),
     });

@@ -2,11 +2,12 @@
  * Runs one life of an observer in virtual time. A *turn* is one heartbeat, reply or timer, with all the ticks and
  * promises that follow from it. A turn is synchronous, so no other code can see its clocks.
  */
-import { runUserCode } from '../../../base/side-effects/contain.ts';
-import { findCodeOwner } from '../../../base/side-effects/owner.ts';
+
 import { setImmediate } from 'node:timers';
 import { detectorClock, type WallClock } from '../../../base/detector-clock.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import { runUserCode } from '../../../base/side-effects/contain.ts';
+import { findCodeOwner } from '../../../base/side-effects/owner.ts';
 import { installDeferredWorkStandIns, setTurn, type Turn } from '../clock/deferred-work.ts';
 import { keepStandIns } from '../clock/lease.ts';
 import { activateTimers, enterTrialTime, leaveTrialTime } from '../clock/stand-ins.ts';

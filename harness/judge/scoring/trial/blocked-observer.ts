@@ -19,6 +19,20 @@ export function listBlockedSpans({ lags, stalls }: NodeHistory): TimeSpan[] {
   return subtractSpans(mergeSpans(blocks), mergeSpans(stalls));
 }
 
+/**
+ * Returns the time from which an observer was blocked for most of the rest of its trial, so that it may never have
+ * read what arrived. Returns infinity if it kept up.
+ */
+export function findStartOfBacklog(node: NodeHistory, end: Ms): Ms {
+  let blocked = 0;
+  let start = Number.POSITIVE_INFINITY;
+  for (const { from, until } of listBlockedSpans(node).toReversed()) {
+    blocked += until - from;
+    if (blocked > (end - from) / 2) start = from;
+  }
+  return start;
+}
+
 /** Returns 0 if no block is long enough to matter at the trial's interval. */
 export function measureLongestBlock({ plan, nodes }: RecordedTrial): Ms {
   if (plan.pattern?.kind !== 'observer') return 0;

@@ -30,8 +30,8 @@ export function samplePausesAtCrashes(
   const blocks: number[] = [];
   for (const { crash, kind, time, already } of crashes) {
     if (kind !== 'detected' || already) continue;
-    const suspectedAt = crashTimes.get(crash)! + time;
-    const last = lowerBound(fresh.at, suspectedAt) - 1;
+    const detectedAt = crashTimes.get(crash)! + time;
+    const last = lowerBound(fresh.at, detectedAt) - 1;
     if (last < 0) continue;
     const sentAt = fresh.sentAt[last]!;
     const nextSentAt = takesHeartbeats
@@ -39,8 +39,8 @@ export function samplePausesAtCrashes(
       : lostAt[upperBound(lostAt, sentAt)];
     if (nextSentAt === undefined) continue;
     const punctualArrival = nextSentAt + (fresh.at[last]! - sentAt);
-    pauses.push(roundToMicroseconds(Math.min(maxPause, computeToleratedPause(suspectedAt, punctualArrival))));
-    blocks.push(findBlockOfRun(getOwnTrialIndex(plan), trials, suspectedAt / end.end));
+    pauses.push(roundToMicroseconds(Math.min(maxPause, computeToleratedPause(detectedAt, punctualArrival))));
+    blocks.push(findBlockOfRun(getOwnTrialIndex(plan), trials, detectedAt / end.end));
   }
   return keepShortestPauses(pauses, blocks, {
     link: linkName(observation.link),

@@ -1,8 +1,9 @@
 /** Loads a user's observer into a live node, where it has the real timers and clocks of that process. */
-import { loadUserCode, runUserCode } from '../../../base/side-effects/contain.ts';
+
 import { dirname, join } from 'node:path';
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { ObserverConfiguration } from '../../../base/model/candidate.ts';
+import { loadUserCode, runUserCode } from '../../../base/side-effects/contain.ts';
 import { importLatestModule } from '../../../base/util/modules.ts';
 import type { Pattern, PatternNode } from '../../../catalogue/patterns/define.ts';
 import {
