@@ -3,6 +3,7 @@ description: A crashed peer must be suspected, and trusted again after its resta
 hint: Check the length and the unit of the timeout, also for a peer that has sent only a few heartbeats.
 needs: [detector]
 heartbeat: { interval: 1s }
+simulated: { earlyTimers: true }
 warmup: 10 interval
 phases:
   - name: crash

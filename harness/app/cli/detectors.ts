@@ -11,7 +11,7 @@ import { flatlineCommandPrefix, packageRoot } from '../../base/util/host.ts';
 import { findPackageRunner } from '../../base/util/package-manager.ts';
 import { HOUR } from '../../base/util/units.ts';
 import type { RuleVerdict } from '../../judge/candidates/contract/checked-detector.ts';
-import { DEFAULT_CHECK_INTERVAL_MS } from '../../judge/candidates/contract/clause.ts';
+import { DEFAULT_CHECK_INTERVAL_MS, RULES_OF_DEADLINES } from '../../judge/candidates/contract/clause.ts';
 import { isExternalProgram } from '../../judge/candidates/kinds.ts';
 import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
 import { formatRuleVerdicts } from './detector-verdicts.ts';
@@ -143,7 +143,10 @@ async function checkContract(
   const onProgress = createProgressLogger(candidate, 'rules', terminal);
   const clauses = await judgeRulesInThread({ candidate, interval }, stop, onProgress);
   // A detector that throws or keeps slowing down would not get through the heartbeats of the memory check.
-  if (!allowUnboundedMemory && !clauses.some(({ broken, notJudged }) => broken || notJudged)) {
+  const isSound = clauses.every(
+    ({ sentence, broken, notJudged }) => !broken && (!notJudged || sentence === RULES_OF_DEADLINES),
+  );
+  if (!allowUnboundedMemory && isSound) {
     const violation = await checkMemory(candidate, interval ?? DEFAULT_CHECK_INTERVAL_MS, terminal, stop);
     if (violation) clauses.push(violation);
   }

@@ -1,11 +1,11 @@
 /** Converts between the candidates of a run and the subjects and results of a search. */
 
-import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
-import type { MeasuredMarginCurve } from '../../base/result/curves.ts';
 import * as z from 'zod';
 import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { MeasuredMarginCurve } from '../../base/result/curves.ts';
 import { rejectInvalidGrid } from '../../judge/candidates/grid-problems.ts';
 import { isExternalProgram, withoutOwnTrials } from '../../judge/candidates/kinds.ts';
 import {
@@ -46,7 +46,10 @@ export async function findReasonNotToFit(
 }
 
 /** The parameters are parsed from their text, so that the pasted argument gives the same detector. */
-export async function withChangedParams(written: Candidate, changes: DetectorFit['changes']): Promise<Candidate> {
+export async function withChangedParams(
+  written: Candidate,
+  changes: DetectorFit['changes'],
+): Promise<Candidate> {
   const { shape } = (await loadDetector(withoutOwnTrials(written))).params;
   const parsed = Object.entries(changes).map(([name, text]) => [name, z.parse(shape[name]!, text)]);
   return {

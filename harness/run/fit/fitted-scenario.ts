@@ -1,6 +1,5 @@
 /** Puts the results of a fit in the place of a scenario's candidates. */
 
-import { planFittedObservers } from './observers/fitted-trials.ts';
 import type { BudgetFit, FittedSetting, ScenarioFit } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
@@ -10,6 +9,7 @@ import { withConstantTimeout } from '../../judge/candidates/constant-timeout.ts'
 import { leaveUnfitted } from '../../judge/tuning/search/fit-detector.ts';
 import { applyFit, type FittedCandidate, listRowsOfFit, omitDuplicates } from './candidates.ts';
 import type { PlannedBudget, PlannedGroup } from './group-plan.ts';
+import { planFittedObservers } from './observers/fitted-trials.ts';
 import { listUnusedThresholds } from './thresholds.ts';
 import { explainUnproven } from './unproven.ts';
 
@@ -98,7 +98,9 @@ function findGroup(
   groups: readonly FittedGroup[],
 ): FittedGroup | undefined {
   const isOwn = (member: PlannedScenario): boolean =>
-    [id, repeats].includes(member.id) && member.candidates[0]!.pattern?.label === candidates[0]!.pattern?.label && member.scenario.heartbeat.interval === scenario.heartbeat.interval;
+    [id, repeats].includes(member.id) &&
+    member.candidates[0]!.pattern?.label === candidates[0]!.pattern?.label &&
+    member.scenario.heartbeat.interval === scenario.heartbeat.interval;
   return fitting && groups.find(({ members }) => members.some(isOwn));
 }
 

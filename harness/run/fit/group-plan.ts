@@ -55,7 +55,9 @@ export async function planGroup(
       ? await findReasonNotToFit(candidate, interval)
       : ('reference' as const);
     const heartbeatTime =
-      readClock && !reasonNotToFit && !candidate.pattern ? await measureHeartbeatTime(candidate, interval, readClock) : 0;
+      readClock && !reasonNotToFit && !candidate.pattern
+        ? await measureHeartbeatTime(candidate, interval, readClock)
+        : 0;
     detectors.push({ candidate, reasonNotToFit, heartbeatTime });
   }
   const plan = await planTuning(members, groupCount);

@@ -2,11 +2,12 @@
  * Prepares the fit of a scenario's detectors: what `run/fit/` needs to plan the scenario again, or to name
  * it.
  */
-import type { Candidate } from '../../base/model/candidate.ts';
-import { hasObserver } from '../../base/subject.ts';
+
 import type { MilderNetworks, MilderVariant } from '../../base/fit.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
+import { hasObserver } from '../../base/subject.ts';
 import { listBudgets } from '../../base/util/budgets.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { formatRateExact } from '../../base/util/rate.ts';
@@ -41,7 +42,8 @@ export async function preparePendingFit(
   const { interval } = scenario.heartbeat;
   const isSimulated = request.capabilities.cluster === 'simulated';
   // A setting that is not fitted suits only the interval for which it was chosen.
-  const hasReferences = interval === parsed.body.heartbeat.interval && !hasObserver(overrides.part?.candidates ?? []);
+  const hasReferences =
+    interval === parsed.body.heartbeat.interval && !hasObserver(overrides.part?.candidates ?? []);
   const references = hasReferences ? overrides.references : undefined;
   const withObserver = (observer: Candidate | undefined): ScenarioOverrides =>
     observer ? { ...flags, part: { ...overrides.part!, candidates: [observer] } } : flags;

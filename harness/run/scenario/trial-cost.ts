@@ -12,7 +12,13 @@ const HEARTBEATS_PER_FAULT_EVENT = 50;
 /** A turn of an observer takes about as long as recording and replaying so many heartbeats. */
 const HEARTBEATS_PER_OBSERVER_TURN = 5;
 
-export function estimateTrialCostInHeartbeats({ links, end, scenario, faultEvents, pattern }: TrialPlan): number {
+export function estimateTrialCostInHeartbeats({
+  links,
+  end,
+  scenario,
+  faultEvents,
+  pattern,
+}: TrialPlan): number {
   const weight = pattern?.kind === 'observer' ? HEARTBEATS_PER_OBSERVER_TURN : 1;
   const overhead = HEARTBEATS_PER_TRIAL_SETUP + HEARTBEATS_PER_FAULT_EVENT * faultEvents.length;
   return (weight * links.length * end) / scenario.heartbeat.interval + overhead;

@@ -13,14 +13,18 @@ import { type DetectorMeasurementRequest, readSettledMemory } from '../bench/mem
 import { loadDetector } from '../load.ts';
 import { runUntilForgotten } from '../monitors/detector.ts';
 import { buildMonitorSource } from '../monitors/supply.ts';
+import { findReplayability } from '../observers/candidate.ts';
+import type { ObserverSubject } from '../observers/host.ts';
+import { listRehearsedPeers, Rehearsal, type ScriptedNetwork } from '../observers/rehearsal.ts';
+import { hostTurns } from '../observers/virtual-observer.ts';
 
 /** A detector whose memory is level between these numbers of heartbeats needs no longer test. */
 const SCREENING_HEARTBEATS = { from: 50_000, to: 500_000 };
 /**
- * The heartbeats after which a `level` detector's memory is first compared. They are fewer than for other
- * detectors, because many `level` detectors sum their window on each heartbeat.
+ * The heartbeats after which a slower detector's memory is first compared. Many `level` detectors sum their window
+ * on each heartbeat, and an observer has timers and promises.
  */
-const LEVEL_SCREENING_END = 200_000;
+const SLOW_SCREENING_END = 200_000;
 /** The largest window that a detector need not declare. A judgement call: over a day at 100 ms. */
 const MAX_UNDECLARED_WINDOW_HEARTBEATS = 1_000_000;
 /** The growth that compiled code can explain. A judgement call. */
@@ -61,7 +65,7 @@ export interface MemoryGrowth {
 interface Load {
   readonly of: MemoryGrowth['of'];
   /** Continues the load up to a total number of heartbeats or peers. */
-  readonly feedUntil: (total: number) => void;
+  readonly feedUntil: (total: number) => void | Promise<void>;
   readonly screening: { readonly from: number; readonly to: number };
   /** The number up to which memory may grow. */
   readonly window: number;
@@ -79,14 +83,20 @@ async function findUnboundedGrowth({
   const definition = await loadDetector(candidate);
   const { params } = candidate;
   const declared = definition.memory?.(params) ?? 0;
+  const window = Math.max(MAX_UNDECLARED_WINDOW_HEARTBEATS, Number.isFinite(declared) ? declared : 0);
+  const subject = { definition, params, interval };
+  if (definition.observer || (definition.monitor && (await findReplayability(subject)).kind !== 'exact')) {
+    const screening = { ...SCREENING_HEARTBEATS, to: SLOW_SCREENING_END };
+    return measureGrowth({ of: 'heartbeats', feedUntil: createRehearser(subject), screening, window });
+  }
   const context: DeadlineSearchContext = { interval, skipsDeadlineSearch: true };
   const ofOnePeer = await measureGrowth({
     of: 'heartbeats',
     feedUntil: createFeeder(definition.create(params, context), interval),
     screening: definition.isPolled
-      ? { ...SCREENING_HEARTBEATS, to: LEVEL_SCREENING_END }
+      ? { ...SCREENING_HEARTBEATS, to: SLOW_SCREENING_END }
       : SCREENING_HEARTBEATS,
-    window: Math.max(MAX_UNDECLARED_WINDOW_HEARTBEATS, Number.isFinite(declared) ? declared : 0),
+    window,
   });
   if (ofOnePeer) return ofOnePeer;
   return measureGrowth({
@@ -98,10 +108,10 @@ async function findUnboundedGrowth({
 }
 
 async function measureGrowth({ of, feedUntil, screening, window }: Load): Promise<MemoryGrowth | undefined> {
-  feedUntil(screening.from);
+  await feedUntil(screening.from);
   const bytesAtStart = await readSettledMemory();
   const readAt = async (count: number): Promise<MemoryGrowth> => {
-    feedUntil(count);
+    await feedUntil(count);
     return { bytes: (await readSettledMemory()) - bytesAtStart, count, of };
   };
   if ((await readAt(screening.to)).bytes <= MAX_NOISE_BYTES) return undefined;
@@ -169,4 +179,26 @@ function createFeeder(detector: Detector, interval: Ms): (total: number) => void
       seq += 1 + lost;
     }
   };
+}
+
+/** Like `createFeeder`, for a detector that runs as an observer. An interval counts as one heartbeat. */
+function createRehearser(subject: ObserverSubject): Load['feedUntil'] {
+  const { interval } = subject;
+  const random = new Rng(1, 'memory growth');
+  let dueLosses = 0;
+  let rehearsal: Rehearsal | undefined;
+  const network: ScriptedNetwork = () => {
+    // The record of opinions is not the detector's memory.
+    rehearsal!.changes.length = 0;
+    if (dueLosses-- > 0) return undefined;
+    if (random.float() < LOSS_PROBABILITY) dueLosses = Math.ceil(random.float() * MAX_LOST_HEARTBEATS);
+    return (random.float() * interval) / 10;
+  };
+  return (total) =>
+    hostTurns(() => {
+      rehearsal ??= new Rehearsal(subject, { peers: listRehearsedPeers(1), seed: 1 });
+      rehearsal.network = network;
+      rehearsal.run(total * interval - rehearsal.now);
+      if (rehearsal.failure) throw rehearsal.failure.error;
+    });
 }

@@ -19,7 +19,7 @@ const CLAUSES: readonly ContractClause[] = [
 ];
 
 /** If the user names no interval, a detector's parameters must fit one of these. */
-const PROBED_INTERVALS: readonly Ms[] = [DEFAULT_CHECK_INTERVAL_MS, 10, 30_000];
+export const PROBED_INTERVALS: readonly Ms[] = [DEFAULT_CHECK_INTERVAL_MS, 10, 30_000];
 
 /** The options of `contractOf()`. */
 export interface ContractOptions {

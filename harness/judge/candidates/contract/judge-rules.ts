@@ -5,7 +5,7 @@ import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { smokeTestDetector } from '../create.ts';
 import { isExternalProgram } from '../kinds.ts';
-import { DetectorRefusal } from '../monitors/refusal.ts';
+import { DetectorRefusal, InexactReplayRefusal } from '../monitors/refusal.ts';
 import { ProgramExitError } from '../program-errors.ts';
 import { adviceClauses } from './advice.ts';
 import { RootCauseVerdictCollector } from './causes.ts';
@@ -106,6 +106,7 @@ class RuleJudge {
   }
 
   #noteFailure(error: unknown): void {
+    if (error instanceof DetectorFailure && error.cause instanceof InexactReplayRefusal) throw error;
     this.#hasProgramExited ||= error instanceof DetectorFailure && error.cause instanceof ProgramExitError;
     // Functions such as grid() and memory() take no heartbeats, so their errors have no input to show.
     this.#failure ??=

@@ -5,8 +5,10 @@ import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { containTask } from '../../../base/side-effects/contain.ts';
 import { type ErrorDetails, FlatlineError } from '../../../base/util/errors.ts';
+import { loadDetector } from '../load.ts';
 import { CheckedDetector, type RuleVerdict } from './checked-detector.ts';
 import { judgeContractRules } from './judge-rules.ts';
+import { judgeTimerOwner } from './judge-simulated.ts';
 
 export interface ContractThreadTask {
   readonly candidate: Candidate;
@@ -29,7 +31,11 @@ export default async function judgeRules({
   try {
     return await containTask(async () => {
       const detector = await CheckedDetector.load(candidate);
-      return { verdicts: judgeContractRules(detector, interval, (state) => progress.postMessage(state)) };
+      const judgeByReplay = (): RuleVerdict[] =>
+        judgeContractRules(detector, interval, (state) => progress.postMessage(state));
+      const definition = await loadDetector(candidate);
+      if (!definition.monitor) return { verdicts: judgeByReplay() };
+      return { verdicts: await judgeTimerOwner(definition, candidate, interval, judgeByReplay) };
     });
   } catch (error) {
     if (error instanceof FlatlineError) return { failure: error.details };

@@ -10,7 +10,7 @@ export class DetectorRefusal extends FlatlineError {
   /** Returns the same error with the configuration's label and file. */
   about(label: string, file: string | undefined): FlatlineError {
     const where = isObjectDetector(file) ? undefined : file;
-    return new FlatlineError(this.code, `${label}: ${this.message}`, { where, fix: this.fix });
+    return new FlatlineError(this.code, `${label}: ${this.message}`, { where, fix: this.fix, cause: this });
   }
 }
 
@@ -33,11 +33,14 @@ export function refuseSharedState(): DetectorRefusal {
 
 /** A detector that only trials of its own can follow. A run gives it those, and other commands refuse it. */
 export class InexactReplayRefusal extends DetectorRefusal {
+  readonly behaviour: string;
+
   /** @param behaviour completes "the detector …" */
   constructor(
     behaviour: string,
     fix = 'simulate it with `flatline run --simulate`, and add --fit to tune it',
   ) {
     super(`the detector ${behaviour}, so a replay of recorded heartbeats cannot follow it`, fix);
+    this.behaviour = behaviour;
   }
 }

@@ -62,7 +62,8 @@ export class ObserverSearch {
     let best = await this.#findFastest({ shape: {}, index: margin.start });
     for (const [done, { param, values }] of axes.entries()) {
       onStatus({ fraction: (done + 1) / (axes.length + 2), best: best && this.#listChanges(best) });
-      for (const value of values) best = (await this.#tryShape({ ...best?.shape, [param]: value }, best)) ?? best;
+      for (const value of values)
+        best = (await this.#tryShape({ ...best?.shape, [param]: value }, best)) ?? best;
     }
     return best && this.#conclude(best);
   }
@@ -70,7 +71,8 @@ export class ObserverSearch {
   /** Returns the fastest setting of a shape, if that is clearly faster than `best`. */
   async #tryShape(shape: DetectorParams, best: Found | undefined): Promise<Found | undefined> {
     if (!best) return this.#findFastest({ shape, index: this.#task.margin.start });
-    const index = (await this.#findIndexOfTimeout({ ...best, shape }, MIN_SPEEDUP * (await this.#timeoutOf(best))!)) - 1;
+    const index =
+      (await this.#findIndexOfTimeout({ ...best, shape }, MIN_SPEEDUP * (await this.#timeoutOf(best))!)) - 1;
     if (index < 0 || (await this.#findObstacle({ shape, index }, 1))) return undefined;
     return this.#findFastest({ shape, index });
   }
@@ -117,7 +119,8 @@ export class ObserverSearch {
     const { goal } = this.#task;
     const trials = (await this.#open(this.#toValues(best)))!;
     const { high } = trials.estimateRate();
-    const obstacle = best.index > 0 ? await this.#findObstacle({ ...best, index: best.index - 1 }, 1) : undefined;
+    const obstacle =
+      best.index > 0 ? await this.#findObstacle({ ...best, index: best.index - 1 }, 1) : undefined;
     const unmetThresholds = await trials.listUnmetThresholds(goal);
     return {
       changes: this.#listChanges(best),

@@ -88,7 +88,9 @@ export class ObserverSettings {
     const own = this.#written.params[param] as number;
     const isNear = (value: number): boolean =>
       grid.includes(value) || (own / MAX_MARGIN_FACTOR <= value && value <= own * MAX_MARGIN_FACTOR);
-    const rising = listMarginValues(this.#definition, param, [own, ...(grid as number[])], false).filter(isNear);
+    const rising = listMarginValues(this.#definition, param, [own, ...(grid as number[])], false).filter(
+      isNear,
+    );
     const values = strongest.effect > 0 ? rising : rising.toReversed();
     return { param, values, start: values.indexOf(own) };
   }
