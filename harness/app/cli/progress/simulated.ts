@@ -1,15 +1,24 @@
 /** Shows how much virtual time has been simulated, and how much faster than real time. */
+
 import { getVerdictTone } from '../../../../reports/checks/verdict-lines.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { EndedScenario, TimedSearchProgress } from '../../../base/progress.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
-import { formatDuration, formatDurationSpaced } from '../../../base/util/format-time.ts';
+import {
+  formatDuration,
+  formatDurationCoarse,
+  formatDurationSpaced,
+} from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import type { Terminal } from '../terminal.ts';
 import { type ProgressDisplay, ProgressLine } from './line.ts';
 import { formatEarlyStop, formatTrialOutcome } from './trial-text.ts';
+
+/** The first seconds are slower than the rest, and a short run needs no estimate. */
+const MIN_ESTIMATED_RUN_MS: Ms = 5000;
+const MIN_REMAINING_MS: Ms = 1000;
 
 interface CompletedTrials {
   readonly trials: number;
@@ -35,13 +44,17 @@ export function createSimulationProgress(
   const searches = new Map<string, TimedSearchProgress>();
   const describeSimulation = (): string => {
     const passed = reached();
-    const speed = Math.round(passed / Math.max(1, performance.now() - start));
+    const elapsed = Math.max(1, performance.now() - start);
+    const speed = Math.round(passed / elapsed);
+    const remaining = variants === 0 && passed > 0 ? (elapsed * (total - passed)) / passed : 0;
+    const isWorthSaying = elapsed > MIN_ESTIMATED_RUN_MS && remaining > MIN_REMAINING_MS;
+    const left = isWorthSaying ? `, about ${formatDurationCoarse(remaining)} left` : '';
     const trials = count > 1 ? `, ${completed} of ${count} trials` : '';
     const failed =
       failedScenarios > 0 && scenarios.length > 1 ? `, ${pluralize(failedScenarios, 'scenario')} failed` : '';
     // The simulated time leaves out the variants of a search, which makes the speed meaningless.
     const searched = variants > 0 ? `${pluralize(variants, 'variant')} tried` : `${speed}× real time`;
-    return `simulated ${formatDurationSpaced(passed)} of ${formatDurationSpaced(total)} including warm-up${trials}${failed}, ${searched}`;
+    return `simulated ${formatDurationSpaced(passed)} of ${formatDurationSpaced(total)} including warm-up${trials}${failed}, ${searched}${left}`;
   };
   const line = new ProgressLine(terminal, () =>
     isTimed ? describeSearches([...searches.values()]) : describeSimulation(),

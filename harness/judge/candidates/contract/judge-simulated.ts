@@ -103,7 +103,7 @@ class SimulatedJudge {
       };
     if (error.message !== refuseSharedState().message)
       throw error.about(this.#candidate.label, this.#candidate.file);
-    return { sentence: PREREQUISITE_RULES.noSharedState, broken: { what: error.message, fix: error.fix } };
+    return { sentence: PREREQUISITE_RULES.noSharedState, broken: { what: error.message, fix: error.fix! } };
   }
 
   #prepare(interval: Ms): SimulatedSubject {

@@ -50,20 +50,23 @@ interface Found {
 export class ObserverSearch {
   readonly #task: ObserverFitTask;
   readonly #tried = new Map<string, Promise<SettingTrials | undefined>>();
+  /** The values to try for the parameters besides the margin. */
+  readonly #otherValues: readonly { readonly param: string; readonly value: unknown }[];
+  #steps = 0;
 
   constructor(task: ObserverFitTask) {
     this.#task = task;
+    this.#otherValues = task.settings.axes
+      .filter(({ param }) => param !== task.margin.param)
+      .flatMap(({ param, values }) => values.map((value) => ({ param, value })));
   }
 
   /** Returns undefined if no setting meets the goal. */
   async run(): Promise<ObserverFit | undefined> {
-    const { settings, margin, onStatus } = this.#task;
-    const axes = settings.axes.filter(({ param }) => param !== margin.param);
-    let best = await this.#findFastest({ shape: {}, index: margin.start });
-    for (const [done, { param, values }] of axes.entries()) {
-      onStatus({ fraction: (done + 1) / (axes.length + 2), best: best && this.#listChanges(best) });
-      for (const value of values)
-        best = (await this.#tryShape({ ...best?.shape, [param]: value }, best)) ?? best;
+    let best = await this.#findFastest({ shape: {}, index: this.#task.margin.start });
+    for (const { param, value } of this.#otherValues) {
+      best = (await this.#tryShape({ ...best?.shape, [param]: value }, best)) ?? best;
+      this.#reportStep(best);
     }
     return best && this.#conclude(best);
   }
@@ -85,8 +88,16 @@ export class ObserverSearch {
         index < first || (await this.#findObstacle({ shape, index }, share)) !== undefined;
       first = await findBoundary(length, stage === 0 ? start : first, isTooFast);
       if (first === length) return undefined;
+      if (this.#steps < TRIAL_SHARES.length) this.#reportStep({ shape, index: first });
     }
     return { shape, index: first };
+  }
+
+  /** The last step is the curve. */
+  #reportStep(best: Found | undefined): void {
+    const total = TRIAL_SHARES.length + this.#otherValues.length + 1;
+    const fraction = Math.min(++this.#steps, total - 1) / total;
+    this.#task.onStatus({ fraction, best: best && this.#listChanges(best) });
   }
 
   /** Returns the first index whose timeout is at least `timeout`. */
@@ -110,7 +121,7 @@ export class ObserverSearch {
   }
 
   async #sendsMore({ scenarios: [own] }: SettingTrials): Promise<boolean> {
-    const written = await (await this.#open({}))?.scenarios[0]!.advanceTo(TRIAL_SHARES[0]!);
+    const written = await (await this.#open({}))?.scenarios[0]?.advanceTo(TRIAL_SHARES[0]!);
     const limit = written?.figures.traffic?.messages ?? Number.POSITIVE_INFINITY;
     return (own!.row!.figures.traffic?.messages ?? 0) > MAX_TRAFFIC_FACTOR * limit;
   }
