@@ -1,4 +1,5 @@
 /** A detector that has watched its peer for long, and then hears the links of trials as if they followed. */
+
 import { collectDeadlines, type Detector } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import {
@@ -7,6 +8,7 @@ import {
   UNREAD,
   type UpcomingHeartbeats,
 } from '../../../base/upcoming-heartbeats.ts';
+import { requireNumbers } from './breakage.ts';
 
 interface Heartbeat {
   readonly at: Ms;
@@ -68,7 +70,7 @@ export class OldDetector {
 
   #age(): Heartbeat {
     const past = this.#getPast();
-    collectDeadlines(this.#inner, { ...past, horizonOf: () => UNREAD });
+    requireNumbers(collectDeadlines(this.#inner, { ...past, horizonOf: () => UNREAD }));
     const row = past.to - 1;
     return { at: past.at[row]!, seq: past.seq[row]!, sentAt: past.sentAt[row]! };
   }

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { defineDetector } from '../../../base/detector.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
 import { sweep } from '../../../dev/testing/subjects/monitors.js';
@@ -14,7 +14,11 @@ function byAge(getTimeout) {
 }
 
 async function judge(detector, thresholds, scenario = {}) {
-  const { checks } = await scoreSimulatedScenario(
+  return (await score(detector, thresholds, scenario)).checks[0];
+}
+
+function score(detector, thresholds, scenario) {
+  return scoreSimulatedScenario(
     {
       name: 'aging',
       warmup: '2s',
@@ -28,7 +32,6 @@ async function judge(detector, thresholds, scenario = {}) {
     },
     { detectors: parseDetectorInputs([detector], '.') },
   );
-  return checks[0];
 }
 
 const RATE = { false_positive_rate: '< 20/h' };
@@ -60,6 +63,26 @@ test.each([
   ['a sweep', defineDetector({ name: 'mine', monitor: sweep }), DETECTION],
 ])('%s passes', async (_, detector, thresholds) => {
   expect((await judge(detector, thresholds)).verdict).toBe('pass');
+});
+
+const overflow = () => {
+  throw new RangeError('counter overflow');
+};
+
+describe.each([
+  ['a limit on detection', DETECTION],
+  ['a limit on false positives', RATE],
+  ['no limit', {}],
+])('with %s, the row of an old detector fails', (_, thresholds) => {
+  test.each([
+    ['if it throws', (count) => (count < 65_536 ? 3500 : overflow()), /counter overflow/],
+    ['if it returns NaN', (count) => (count < 65_536 ? 3500 : Number.NaN), /not a number/],
+    ['if it returns NaN once', (count) => (count === 65_536 ? Number.NaN : 3500), /not a number/],
+  ])('%s', async (_, getTimeout, error) => {
+    const { rows, checks } = await score(byAge(getTimeout), thresholds, { duration: '1m', trials: 1 });
+    expect(rows[0].error).toMatch(error);
+    expect(checks.map(({ verdict }) => verdict)).toEqual(Object.keys(thresholds).map(() => 'fail'));
+  });
 });
 
 test('a detector ages on the losses of its own scenario', async () => {

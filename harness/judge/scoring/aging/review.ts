@@ -4,6 +4,7 @@
  *
  * A few links show whether age changes the timeout at all. Only then do old detectors replay the trials.
  */
+
 import { collectDeadlines, type Detector, type DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { ScenarioChecks } from '../../../base/model/checks.ts';
@@ -21,6 +22,7 @@ import type { IncarnationHeartbeats } from '../../candidates/replay.ts';
 import { meetsLimit } from '../checks/verdict.ts';
 import { HEARTBEATS_UNTIL_SETTLED } from '../trial/settling.ts';
 import { isCandidateInTrial } from '../trial.ts';
+import { isDetectorError, OldAgeFailure, probeOldAge, requireNumbers } from './breakage.ts';
 import { SteadyHeartbeats } from './heartbeats.ts';
 import { OldDetector } from './old-detector.ts';
 
@@ -46,6 +48,7 @@ export interface AgedSubject {
   readonly candidate: Candidate;
   readonly definition: DetectorDefinition;
   readonly checks: ScenarioChecks;
+  readonly interval: Ms;
   readTrials(): Iterable<RecordedTrial>;
   createJudge(definition: DetectorDefinition): Promise<AgedTrialJudge>;
 }
@@ -73,15 +76,22 @@ interface TimeoutChange {
   readonly old: Ms;
 }
 
-/** Returns the checks, with the verdict of an old detector wherever its age breaks a limit. */
+/**
+ * Returns the checks, with the verdict of an old detector wherever its age breaks a limit. Throws an
+ * `OldAgeFailure` if the old detector does not work at all.
+ */
 export async function judgeAtOldAge(
   young: readonly CheckResult[],
   subject: AgedSubject,
 ): Promise<CheckResult[]> {
-  const { candidate, checks } = subject;
+  const { candidate, definition, checks, interval } = subject;
   const threats = young.map((check) => findThreat(check, checks));
   const isBuiltInConstant = candidate.file === undefined && candidate.constantTimeout !== undefined;
-  if (isBuiltInConstant || threats.every((threat) => threat === undefined)) return [...young];
+  if (isBuiltInConstant) return [...young];
+  if (threats.every((threat) => threat === undefined)) {
+    if (candidate.file !== undefined) probeOldAge(definition, candidate.params, interval, OLD_AGE_HEARTBEATS);
+    return [...young];
+  }
   const aging = new Aging(subject);
   const changes = aging.screen();
   const directions = new Set(threats.filter((threat) => threat !== undefined && changes.has(threat)));
@@ -139,7 +149,6 @@ class Aging {
   readonly age: number;
   readonly #counts: (typeof OLD_DETECTORS)['inProcess'];
   readonly #steady: SteadyHeartbeats;
-  #interval: Ms = 0;
 
   constructor(subject: AgedSubject) {
     const { candidate, definition } = subject;
@@ -152,7 +161,7 @@ class Aging {
   }
 
   describeAge(): string {
-    return `${this.age.toLocaleString('en-US')} heartbeats (${formatDurationSpaced(this.age * this.#interval)})`;
+    return `${this.age.toLocaleString('en-US')} heartbeats (${formatDurationSpaced(this.age * this.#subject.interval)})`;
   }
 
   /** Compares the timeouts of new and old detectors on the first links, and returns the largest changes. */
@@ -163,7 +172,6 @@ class Aging {
       isCandidateInTrial(first, candidate),
     );
     if (!trial || this.#steady.count === 0) return changes;
-    this.#interval = trial.plan.scenario.heartbeat.interval;
     const { definition: aged } = this.#ageDefinition(this.#counts.screening);
     for (const observation of trial.observations.slice(0, this.#counts.screening)) {
       const [life] = splitByIncarnation(observation.link, dropStaleHeartbeats(observation), trial.end.end);
@@ -173,6 +181,7 @@ class Aging {
           createLinkDetectorFactory(trial, life.link, source, candidate.params),
           life,
           trial.plan.scenario.warmup,
+          this.age,
         );
       const young = sample(definition);
       const old = sample(aged);
@@ -219,19 +228,25 @@ class Aging {
 }
 
 /** Returns some of a detector's timeouts after the warm-up, in ascending order. */
-function sampleTimeouts(create: () => Detector, life: IncarnationHeartbeats, warmup: Ms): Float64Array {
+function sampleTimeouts(
+  create: () => Detector,
+  life: IncarnationHeartbeats,
+  warmup: Ms,
+  age: number,
+): Float64Array {
   const { at } = life;
   const first = Math.min(lowerBound(at, warmup), at.length - 1);
   const stride = Math.ceil((at.length - first) / SCREENED_TIMEOUTS_PER_LINK);
   const isSampled = (row: number): boolean => row >= first && (row - first) % stride === 0;
   const horizonOf = (row: number): Ms => (isSampled(row) ? Number.POSITIVE_INFINITY : UNREAD);
   try {
-    return collectDeadlines(create(), { ...life, from: 0, to: at.length, horizonOf })
+    return requireNumbers(collectDeadlines(create(), { ...life, from: 0, to: at.length, horizonOf }))
       .map((deadline, row) => deadline - at[row]!)
       .filter((_, row) => isSampled(row))
       .sort();
-  } catch {
-    // A detector that throws suspects nobody. The replay of the trials reports its error.
+  } catch (error) {
+    if (isDetectorError(error)) throw new OldAgeFailure(error, age + at.length);
+    // A monitor that cannot be replayed suspects nobody. The replay of the trials reports the refusal.
     return at.filter((_, row) => isSampled(row)).fill(Number.POSITIVE_INFINITY);
   }
 }

@@ -1,0 +1,51 @@
+/** Finds the errors that a detector has only when it is old, such as those of a counter that overflows. */
+import type { DetectorDefinition } from '../../../base/detector.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import { collectProbeTimeouts } from '../../../base/timeout-probe.ts';
+import { UNREAD } from '../../../base/upcoming-heartbeats.ts';
+import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { cacheDetectorProbe } from '../../candidates/probe-cache.ts';
+
+/** An old detector threw an error, or returned a deadline that is not a number. */
+export class OldAgeFailure extends Error {
+  constructor(cause: unknown, age: number) {
+    super(
+      `within ${age.toLocaleString('en-US')} heartbeats of one peer: ${messageWithSourceLocation(cause)}`,
+    );
+  }
+}
+
+/** A refusal is a limit of flatline's replay, and not an error of the detector. */
+export function isDetectorError(error: unknown): boolean {
+  return !(error instanceof FlatlineError) || error.code === 'detector-failed';
+}
+
+export function requireNumbers(deadlines: Float64Array): Float64Array {
+  if (deadlines.includes(Number.NaN)) throw new RangeError('a deadline is not a number');
+  return deadlines;
+}
+
+/** Throws an `OldAgeFailure` if a detector does not get through `age` punctual heartbeats. */
+export function probeOldAge(
+  definition: DetectorDefinition,
+  params: Candidate['params'],
+  interval: Ms,
+  age: number,
+): void {
+  const failure = findFailure(definition, params, interval, age);
+  if (failure) throw failure;
+}
+
+const findFailure = cacheDetectorProbe((definition, params, interval, count) => {
+  const arrivalOf = (seq: number): Ms => seq * interval;
+  const horizonOf = (seq: number): Ms => (seq === count - 1 ? Number.POSITIVE_INFINITY : UNREAD);
+  try {
+    const detector = definition.create(params, { interval });
+    requireNumbers(collectProbeTimeouts(detector, { count, interval, arrivalOf, horizonOf }));
+    return undefined;
+  } catch (error) {
+    return isDetectorError(error) ? new OldAgeFailure(error, count) : undefined;
+  }
+});
