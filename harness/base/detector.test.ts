@@ -50,3 +50,13 @@ test('rejects a detector parameter with the name of a wrapper', () => {
   });
   expect(() => withWrapperParams(conflicting, detectorWrappers)).toThrow('parameter "check" is reserved');
 });
+
+test.each([
+  ['a whole default stays whole', 3, [1, 2, 3, 5, 6, 9, 12]],
+  ['a fraction does not', 0.5, [0.125, 0.25, 0.375, 0.5, 0.75, 1, 1.5, 2]],
+  ['a schema decides for itself', z.number().default(2), [0.5, 1, 1.5, 2, 3, 4, 6, 8]],
+  ['a duration has fractions', '2ms', [0.5, 1, 1.5, 2, 3, 4, 6, 8]],
+])('without a grid, %s', (_, value, values) => {
+  const detector = defineDetector({ params: { value }, create: () => ({ heartbeat: (at) => at }) });
+  expect(detector.grid({ interval: 1000 })).toEqual({ value: values });
+});

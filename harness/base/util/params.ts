@@ -46,6 +46,21 @@ export function buildParamSchema(fields: ParamFields): ParamSchema {
   return z.strictObject(Object.fromEntries(types) as z.ZodRawShape);
 }
 
+/** A number that may be a count. Its schema tells searches to try only whole numbers, but accepts any. */
+export function defineLikelyCount(value: number): z.ZodType<number, number | undefined> {
+  return z.number().meta({ type: 'integer' }).default(value);
+}
+
+/** Treats each parameter that is nothing but a whole default as a count. */
+export function withWholeDefaultsAsCounts(fields: ParamFields): ParamFields {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, field]) => [
+      name,
+      Number.isInteger(field) ? defineLikelyCount(field as number) : field,
+    ]),
+  );
+}
+
 /** Defines a parameter by its default value, and by a description of its effect for the reference docs. */
 export function defineParam<const T extends number | boolean | string>(
   value: T,

@@ -1,6 +1,8 @@
 /** Reads the first response of an external detector, in which it describes itself. */
+
 import * as z from 'zod';
 import type { Ms } from '../../base/model/cluster.ts';
+import { defineLikelyCount } from '../../base/util/params.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { duration } from '../../base/util/unit-schemas.ts';
 import { parseDuration } from '../../base/util/units.ts';
@@ -68,7 +70,7 @@ export function readProgramGrid({ params, grid = {} }: ProgramDescription): Reco
 
 /**
  * Returns the schema of each parameter. A number whose default and grid are written without a fraction may be
- * a count, such as a window. Its schema tells searches to try only whole numbers, but accepts any.
+ * a count, such as a window.
  * @param response the text of the description, in which 8.0 still differs from 8
  */
 export function inferProgramParams(
@@ -87,7 +89,7 @@ export function inferProgramParams(
     if (typeof value === 'boolean') return z.boolean().default(value);
     if (isDurationDefault(value)) return duration.prefault(value);
     if (typeof value !== 'number') return z.string().default(value);
-    return (isWhole(param) ? z.number().meta({ type: 'integer' }) : z.number()).default(value);
+    return isWhole(param) ? defineLikelyCount(value) : z.number().default(value);
   };
   return Object.fromEntries(
     Object.entries(params).map(([param, { default: value, effect }]) => [

@@ -94,6 +94,26 @@ test('a scenario can insist on its times', async () => {
   expect(paused.planOf(0).faultEvents.map(({ from, until }) => until - from)).toEqual([3000]);
 });
 
+test.each([
+  ['only limits false positives', {}, true],
+  ['also has a crash', { faults: [{ fault: 'crash', node: 'n3', at: '30s', for: '2s' }] }, true],
+  ['also limits detection', { thresholds: { false_positives: '<= 0', missed: '<= 0' } }, false],
+  ['wants a paused node to be suspected', { truth: { paused: 'suspect' } }, false],
+  ['asks for it', { stretch: true }, false],
+])(
+  'whether the pauses of a scenario that %s keep their length',
+  async (_, { faults = [], ...keys }, isKept) => {
+    const systems = { written: ['redis-sentinel'], folder: '.', where: '' };
+    const pause = { fault: 'pause', node: 'n2', at: '5s', every: '10s', for: '2100ms' };
+    const thresholds = { false_positives: '<= 0' };
+    const scenario = { name: 'hiccups', duration: '45s', thresholds, faults: [pause, ...faults], ...keys };
+    const planned = await loadScenario(scenario, REAL_SYSTEM_CAPABILITIES, { systems });
+    const [loaded] = planned.scenario.phases[0].faults;
+    expect(loaded.for === 2100 && loaded.every === 10_000).toBe(isKept);
+    expect(planned.stretched === undefined).toBe(isKept && faults.length === 0);
+  },
+);
+
 test('without a crash, other faults have to last long enough', async () => {
   const systems = { written: ['redis-sentinel:down-after-milliseconds=2000'], folder: '.', where: '' };
   const faults = [{ fault: 'partition' as const, from: 'n1', to: 'n2', at: '2s', for: '20s' }];
