@@ -77,7 +77,7 @@ function describeMissingDeadlines({ scenarios }: ResultWithFindings): string[] {
     .flatMap(({ id, subjects = [] }) => (id === 'no-deadline' ? subjects : []));
   if (labels.length === 0) return [];
   const who = formatAbbreviatedList(unique(labels));
-  return [`${who} gave no finite deadline, likely because of a clock that flatline does not supply.`];
+  return [`${who} never suspected a silent peer after regular heartbeats.`];
 }
 
 function describeScaledModels(scenarios: ResultWithFindings['scenarios']): string[] {

@@ -38,7 +38,9 @@ function formatShortening({ sentence, shortened }: RuleVerdict): string[] {
   if (!shortened) return [];
   const used = shortened.heartbeats.toLocaleString('en-US');
   const planned = shortened.plannedHeartbeats.toLocaleString('en-US');
-  return [`  ! shortened to ${used} of ${planned} heartbeats, to limit the calls, for the rule: ${sentence}`];
+  return [
+    `  ! shortened to ${used} of ${planned} heartbeats, since each deadline costs a search or a request, for the rule: ${sentence}`,
+  ];
 }
 
 function formatMisfits(rules: readonly RuleVerdict[]): string[] {

@@ -109,6 +109,7 @@ export const falsePositiveTriggerCauses: readonly FailedCheckCause<WeightedFalse
   {
     id: 'partition',
     sentence: (falsePositives) => {
+      if (falsePositives.context.allowsPartitions) return undefined;
       const matching = falsePositives.most(({ cause }) => cause === 'partition');
       return (
         matching &&

@@ -194,4 +194,10 @@ describe('causes of slow detection', () => {
   test('every cause has a test', () => {
     expect(cases.map(([id]) => id)).toEqual(slowDetectionCauses.map(({ id }) => id));
   });
+
+  test('an outage is not blamed if the timeout was infinite before it too', () => {
+    const gap = { length: 8000, among: 200, timeoutBefore: Infinity };
+    const slow = Array.from({ length: 9 }, () => crash({ timeout: Infinity, gap }));
+    expect(sentenceOf('outage-remembered', slow)).toBeUndefined();
+  });
 });

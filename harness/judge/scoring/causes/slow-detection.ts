@@ -39,13 +39,15 @@ export const slowDetectionCauses: readonly FailedCheckCause<SlowDetections>[] = 
         detections,
         ({ gap, timeout }) =>
           !!gap &&
+          Number.isFinite(timeout) &&
+          gap.timeoutBefore > 0 &&
           gap.length >= REMEMBERED_OUTAGE_LIMITS.intervals * interval &&
           timeout >= REMEMBERED_OUTAGE_LIMITS.factor * gap.timeoutBefore,
       );
       if (!matching) return undefined;
       const typical = matching.find(({ timeout }) => timeout === computeMedianTimeout(matching))!;
       const { length, among, timeoutBefore } = typical.gap!;
-      return `${formatCount(detections, matching)} followed an outage that was still in the detector’s window. Of the last ${among} gaps between heartbeats, one lasted ${formatDurationSpaced(length)} and raised the timeout from ${formatDurationSpaced(timeoutBefore)} to ${formatDurationSpaced(typical.timeout)}`;
+      return `${formatCount(detections, matching)} followed an outage that the detector still remembered. Of the last ${among} gaps between heartbeats, one lasted ${formatDurationSpaced(length)} and raised the timeout from ${formatDurationSpaced(timeoutBefore)} to ${formatDurationSpaced(typical.timeout)}`;
     },
   },
   {
