@@ -37,6 +37,18 @@ describe('sides', () => {
     expect([pair.a.name, pair.b.name, pair.paired]).toEqual(['test', 'other', true]);
   });
 
+  test('are unpaired if the new name has drawn other trials', () => {
+    const side = buildComparisonSide(rows, { cluster: 'simulated' });
+    const { trials } = side.scenarios[0];
+    const observedTime = trials.observedTime.map((times) => times.map((time) => time + 1));
+    const renamed = buildComparisonSide(
+      rows,
+      { name: 'other', cluster: 'simulated', trials: { ...trials, observedTime } },
+      'b',
+    );
+    expect(pairScenariosAndRows(side, renamed, DEFAULT_TEST_COMPARE_OPTIONS)[0].paired).toBe(false);
+  });
+
   test('are unpaired at another interval, with the warm-up and the trials that follow from it', () => {
     const other = {
       interval: 200,
