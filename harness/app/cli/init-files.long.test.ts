@@ -181,10 +181,10 @@ test('puts the workflow of a package below the root of a repository where GitHub
   const cwd = join(root, 'packages/detectors');
   mkdirSync(cwd, { recursive: true });
   await flatline(['init', '--no-install'], { cwd });
-  const text = readFileSync(join(root, '.github/workflows/flatline-detectors.yml'), 'utf8');
+  const text = readFileSync(join(root, '.github/workflows/flatline-packages-detectors.yml'), 'utf8');
   const { name, defaults, jobs } = parse(text) as Workflow & { name: string; defaults: unknown };
   expect([name, defaults]).toEqual([
-    'flatline-detectors',
+    'flatline-packages-detectors',
     { run: { 'working-directory': 'packages/detectors' } },
   ]);
   const paths = Object.values(jobs).flatMap(({ steps }) =>

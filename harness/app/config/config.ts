@@ -184,8 +184,12 @@ async function readSource(path: string, file: string): Promise<ParsedSourceFile>
   );
 }
 
+export function findConfigIn(folder: string): string | undefined {
+  return FILE_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
+}
+
 function findNearestConfig(folder: string): string | undefined {
-  const existing = FILE_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
+  const existing = findConfigIn(folder);
   if (existing) return existing;
   const parent = dirname(folder);
   return parent === folder ? undefined : findNearestConfig(parent);
