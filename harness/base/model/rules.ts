@@ -60,18 +60,27 @@ export interface LeadershipRule {
   readonly holdsDuringClockSteps?: true;
 }
 
-const TRUST_RULE_NAMES = ['suspicion-ends'] as const;
+const TRUST_RULE_NAMES = ['suspicion-ends', 'failures-expire'] as const;
 
 /** A rule on the suspicions of a cluster. It holds in every scenario. */
 export interface TrustRule {
-  readonly name: (typeof TRUST_RULE_NAMES)[number];
+  readonly name: 'suspicion-ends';
   /** How long a node may go on suspecting a peer that is up and reachable. */
   readonly allowance: Ms;
   readonly lacksTrustPattern?: true;
 }
 
+/** The rule that a cluster forgets the failures of a peer that has long been healthy. */
+export interface FailuresExpireRule {
+  readonly name: 'failures-expire';
+  /** The time without faults after which earlier failures must no longer count. */
+  readonly calm: Ms;
+  /** How much the phase of the heartbeats can change the time until a suspicion. */
+  readonly phaseSpread: Ms;
+}
+
 /** A rule that holds in every scenario, and that is among the checks only if it was violated. */
-export type Invariant = ConnectionRule | LeadershipRule | TrustRule;
+export type Invariant = ConnectionRule | LeadershipRule | TrustRule | FailuresExpireRule;
 
 export const INVARIANT_NAMES: readonly Invariant['name'][] = [
   ...CONNECTION_RULE_NAMES,
@@ -94,7 +103,9 @@ export function isConnectionRule<Rule extends TrialRule>(
   return CONNECTION_RULE_NAMES.some((name) => name === rule?.name);
 }
 
-export function isTrustRule<Rule extends TrialRule>(rule: Rule | undefined): rule is Rule & TrustRule {
+export function isTrustRule<Rule extends TrialRule>(
+  rule: Rule | undefined,
+): rule is Rule & (TrustRule | FailuresExpireRule) {
   return TRUST_RULE_NAMES.some((name) => name === rule?.name);
 }
 

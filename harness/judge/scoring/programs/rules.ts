@@ -24,6 +24,7 @@ import { MAJORITY_ELECTED_RULE } from './leadership/majority-elected.ts';
 import { ONE_LEADER_PER_TERM_RULE } from './leadership/one-leader-per-term.ts';
 import { SINGLE_LEADER_RULE } from './leadership/single-leader.ts';
 import { SINGLE_OWNER_RULE } from './leadership/single-owner.ts';
+import { FAILURES_EXPIRE_RULE } from './trust/failures-expire.ts';
 import { SUSPICION_ENDS_RULE } from './trust/rule.ts';
 
 export const PROGRAM_RULES = {
@@ -53,4 +54,5 @@ export const PROGRAM_RULES = {
   'leader-agreed': LEADER_AGREED_RULE,
   'leader-steps-down': LEADER_STEPS_DOWN_RULE,
   'suspicion-ends': SUSPICION_ENDS_RULE,
+  'failures-expire': FAILURES_EXPIRE_RULE,
 };
