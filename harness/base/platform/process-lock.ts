@@ -64,6 +64,7 @@ export function releaseProcessLock(path: string): void {
   heldLocks.delete(resolve(path));
 }
 
+/** Only for a lock that no other process waits for: that one would lock the deleted file. */
 export function removeProcessLock(path: string): void {
   releaseProcessLock(path);
   try {

@@ -1,7 +1,7 @@
 /** Keeps two commands from writing to the same directory at once. The lock ends with its process. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { acquireProcessLock, removeProcessLock } from '../platform/process-lock.ts';
+import { acquireProcessLock, releaseProcessLock } from '../platform/process-lock.ts';
 import { FlatlineError, writeFailedError } from './errors.ts';
 import { ensureFolder } from './files.ts';
 
@@ -28,5 +28,6 @@ export function lockDirectory(folder: string, command: 'outage' | 'watch'): () =
     });
   if (lock === 'busy')
     throw new FlatlineError('file-exists', `another ${command} is writing to this directory`, { where, fix });
-  return () => removeProcessLock(path);
+  // The file stays. A lock belongs to its file, so a command that waits for a deleted one would exclude nobody.
+  return () => releaseProcessLock(path);
 }

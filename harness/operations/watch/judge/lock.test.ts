@@ -1,6 +1,7 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { linkSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { acquireProcessLock, releaseProcessLock } from '../../../base/platform/process-lock.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { LOCK_RENEWAL_INTERVAL_MS, WatchFolderLock } from './lock.ts';
 
@@ -27,4 +28,17 @@ test('a watch keeps its folder however long it has not renewed the lock', () => 
     expect.objectContaining({ code: 'file-exists' }),
   );
   lock.release();
+});
+
+test('a watch that waited for the lock keeps out a third one', () => {
+  const folder = createTestFolder();
+  const first = new WatchFolderLock(folder, NOW);
+  // The waiting watch has the first one's file open, which a second name for that file stands for.
+  const opened = join(folder, 'opened');
+  linkSync(join(folder, 'watch.running'), opened);
+  first.release();
+  expect(acquireProcessLock(opened)).toBe('acquired');
+  expect(() => new WatchFolderLock(folder, NOW)).toThrow(expect.objectContaining({ code: 'file-exists' }));
+  releaseProcessLock(opened);
+  new WatchFolderLock(folder, NOW).release();
 });
