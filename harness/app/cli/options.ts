@@ -188,6 +188,6 @@ export function createLogTimeZoneOption() {
 export function createLongGapsOption() {
   return new Option(
     '--long-gaps <meaning>',
-    'what it means if a log has no row for over an hour and 100 intervals: the links were down (outages), or the logger was off (breaks), whose time is then left out (default: breaks if the log lists failures, but none beside the gap)',
+    'what it means if a log has no row for over an hour and 100 intervals: the links were down (outages), or the logger was off (breaks), whose time is then left out (default: outages, or an error if the log suggests a break)',
   ).choices(['outages', 'breaks'] as const);
 }

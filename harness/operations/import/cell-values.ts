@@ -57,9 +57,22 @@ const TIME =
 /** Matches a date with a time of day that has no seconds. */
 const MINUTE_TIME = /^(\d{1,4}[-/.]\d\d?[-/.]\d{1,4}[T_ ]+\d\d?:\d\d)(?= ?(?:[AP]M|Z|UTC)?$)/i;
 
+/** Matches a date of C's `ctime`, of `date` or of JavaScript, such as `Thu Jan  1 23:50:00 2026`. */
+const SPELLED_DATE =
+  /^\w{3} \w{3} +\d\d? (?:[\d:]{8} (?:[A-Z]{3,4} )?\d{4}|\d{4} [\d:]{8} GMT[+-]\d{4}(?: \(.+\))?)$/;
+
 /** Returns whether a cell holds a time of day with an optional date, or a Unix timestamp. */
 export function isTimestampCell(cell: string): boolean {
-  return cell.length < 60 && TIME.test(addMissingSeconds(cell.trim()));
+  const time = respellDate(cell.trim());
+  return time.length < 60 && TIME.test(addMissingSeconds(time));
+}
+
+/** Turns a `SPELLED_DATE` into ISO 8601. Names of zones other than UTC are ambiguous, so they give a local time. */
+export function respellDate(text: string): string {
+  if (!SPELLED_DATE.test(text)) return text;
+  const isExact = /GMT|UTC/.test(text);
+  const date = new Date(isExact ? text : text.replace(/(?: [A-Z]+)?( \d{4})$/, '$1 UTC'));
+  return date.toJSON()?.replace('.000Z', isExact ? 'Z' : '') ?? text;
 }
 
 /** Turns `2026-03-04 10:10` into `2026-03-04 10:10:00`, and leaves any other text as it is. */

@@ -88,7 +88,7 @@ export class DateWordTranslator {
   }
 }
 
-const ENGLISH_WEEKDAY = /^(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?$/i;
+export const ENGLISH_WEEKDAY = /^(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?$/i;
 let weekdayNames: ReadonlySet<string> | undefined;
 
 /** Returns whether a word is the name of a day of the week, or its abbreviation, in any of the languages. */

@@ -8,13 +8,14 @@ import { builtInImportFormats } from './index.ts';
 const HOUR = 3_600_000;
 const ZONES = ['Europe/Berlin', 'America/New_York', 'Asia/Jerusalem', 'Australia/Lord_Howe', 'Asia/Kolkata'];
 
-/** Half of the recordings start at any second, and half shortly before their zone changes its clocks. */
-function chooseStart({ timeZone, day, second, isNearChange }) {
+/** A recording starts at any second, or shortly before midnight in UTC, or before its zone changes its clocks. */
+function chooseStart({ timeZone, day, second, startsBefore }) {
   const any = Date.UTC(2020, 0, 1 + day) + 1000 * second;
   const change = Temporal.Instant.fromEpochMilliseconds(any)
     .toZonedDateTimeISO(timeZone)
     .getTimeZoneTransition('next');
-  return isNearChange && change ? change.epochMilliseconds - 1000 * (second % 18_000) : any;
+  const event = { midnight: Date.UTC(2020, 0, 1 + day), change: change?.epochMilliseconds }[startsBefore];
+  return event === undefined ? any : event - 1000 * (second % 18_000);
 }
 
 const outage = fc.record({
@@ -27,7 +28,7 @@ const recordings = fc
     timeZone: fc.constantFrom(...ZONES),
     day: fc.nat(3000),
     second: fc.nat(86_399),
-    isNearChange: fc.boolean(),
+    startsBefore: fc.constantFrom('nothing', 'midnight', 'change'),
     interval: fc.constantFrom(30_000, 60_000),
     outages: fc.array(fc.array(outage, { maxLength: 2 }), { minLength: 1, maxLength: 3 }),
   })
@@ -52,6 +53,10 @@ const recordings = fc
 
 const utc = (at) => new Date(at).toISOString();
 const zoned = (at, timeZone) => Temporal.Instant.fromEpochMilliseconds(at).toZonedDateTimeISO(timeZone);
+function ctime(at) {
+  const [weekday, day, month, year, time] = new Date(at).toUTCString().split(/,? /);
+  return `${weekday} ${month} ${day.replace(/^0/, ' ')} ${time} ${year}`;
+}
 const word = ({ isLost }) => (isLost ? 'down' : 'up');
 const inOrder = (links) => links.flat().sort((a, b) => a.at - b.at);
 const lines = (probes, format) => `${probes.flatMap(format).join('\n')}\n`;
@@ -74,7 +79,7 @@ function writeFormats({ links, timeZone }) {
     metadata: { name: host },
     spec: { holderIdentity: host, renewTime: utc(at) },
   });
-  const wideRow = ({ seq, at }) => [utc(at), ...links.map((probes) => Number(!probes[seq].isLost))].join(';');
+  const wideRow = ({ at }, row) => [utc(at), ...links.map((probes) => Number(!probes[row].isLost))].join(';');
   return [
     [
       'the export',
@@ -114,6 +119,13 @@ function writeFormats({ links, timeZone }) {
       )}`,
       {},
       false,
+    ],
+    ['a table with two times', lines(all, (p) => `${p.at},${ctime(p.at)},${p.host},${word(p)}`), {}, true],
+    [
+      'a status log with two times',
+      lines(all, (p) => `${p.at} ${ctime(p.at)} db${p.host.at(-1)} ${word(p)}`),
+      {},
+      true,
     ],
     ...(links.length > 1
       ? [
@@ -203,12 +215,12 @@ function writeFormats({ links, timeZone }) {
   ];
 }
 
+const formats = { ...builtInImportFormats, ...heartbeatLogImportFormats };
 const findLongestGap = (times) => Math.max(...times.slice(1).map((at, i) => at - times[i]));
 
-prop.prop([recordings], { numRuns: 25 })(
+prop.prop([recordings], { numRuns: 18 })(
   'every format gives the same links, losses and longest gaps',
   async (recording) => {
-    const formats = { ...builtInImportFormats, ...heartbeatLogImportFormats };
     for (const [name, text, options, countsLosses] of writeFormats(recording)) {
       const { trial, imported } = await importLogText(text, { formats, ...options });
       const found = trial.observations
@@ -233,6 +245,35 @@ prop.prop([recordings], { numRuns: 25 })(
         interval: recording.interval,
         startedAt: recording.links[0][0].at,
       });
+    }
+  },
+);
+
+/** Formats whose logger numbers its own requests, so that no outage stops the numbers. */
+const NUMBERED_BY_LOGGER = /ping/;
+
+prop.prop([recordings, fc.integer({ min: 2, max: 5 }), fc.boolean()], { numRuns: 6 })(
+  'an outage without rows, beside unrelated losses, keeps its length or stops the import',
+  async (recording, hours, freezesSender) => {
+    const outageFrom = 600 * (60_000 / recording.interval);
+    const delay = (probe, skipped) =>
+      probe.seq < outageFrom
+        ? { ...probe, isLost: probe.isLost || probe.seq === 5 }
+        : { ...probe, at: probe.at + hours * HOUR, seq: probe.seq + skipped };
+    const write = (skipped) =>
+      writeFormats({
+        ...recording,
+        links: recording.links.map((probes) => probes.map((probe) => delay(probe, skipped))),
+      });
+    const logs = freezesSender
+      ? write(0).filter(([name]) => !NUMBERED_BY_LOGGER.test(name))
+      : write((hours * HOUR) / recording.interval);
+    for (const [name, text, options] of logs) {
+      const outcome = await importLogText(text, { formats, ...options }).then(
+        ({ imported }) => (imported.silences[0].length > hours * HOUR ? 'kept' : 'shortened'),
+        ({ fix }) => (fix?.includes('--long-gaps') ? 'asked' : 'failed'),
+      );
+      expect(['kept', 'asked'], name).toContain(outcome);
     }
   },
 );

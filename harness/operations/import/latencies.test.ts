@@ -93,6 +93,28 @@ describe('a latency becomes the delay', () => {
   });
 });
 
+describe('one latency of over an hour', () => {
+  const writeWithOutlier = (outlier: number): string =>
+    writeLog('sent_at,rtt_ms', ({ sent, ms }) => `${sent},${ms}`, [
+      ...LATENCIES,
+      outlier,
+      ...Array(4000).fill(20),
+    ]);
+
+  test('leaves all latencies in use', async () => {
+    const { imported } = await importLogText(writeWithOutlier(3_720_123));
+    expect(imported.about.sendTimes).toBe('stamped');
+    expect(imported.silences[0]!.length).toBe(2480);
+  });
+
+  test('is refused if it is longer than the log', async () => {
+    await expect(importLogText(writeWithOutlier(2 ** 32 - 1))).rejects.toMatchObject({
+      code: 'invalid-value',
+      where: 'x.log:8',
+    });
+  });
+});
+
 describe('a latency that is not used', () => {
   test.each<readonly [string, ...Case]>([
     ['--unit', 'sent_at,rtt', ({ sent, ms }) => `${sent},${ms}`],

@@ -4,7 +4,7 @@
  */
 import { rejectOrWarnUnparsedLines, type UnparsedLine } from '../../base/unread.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
-import { containsFailureWord, EMPTY_CELL_REGEX, parseCellNumber } from './cell-values.ts';
+import { containsFailureWord, EMPTY_CELL_REGEX, parseCellNumber, respellDate } from './cell-values.ts';
 import type { NumberedLogLine } from './lines.ts';
 import { isMeasurementColumnName } from './names.ts';
 
@@ -60,7 +60,7 @@ export class UnusedInputTracker {
     const unusedColumn = this.#columns.getOrInsertComputed(name, () => new UnusedColumn(name));
     // All dates are treated as one value. A date column has few distinct values, like a status, but none of
     // them marks a failure.
-    unusedColumn.add(DATE.test(cell) ? 'date' : cell, sender, source);
+    unusedColumn.add(DATE.test(cell) ? 'date' : respellDate(cell), sender, source);
   }
 
   /** Records a sentence about input that was understood, but not used. */

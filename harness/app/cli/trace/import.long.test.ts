@@ -79,9 +79,9 @@ source: office.csv, imported as csv: send and arrival times as recorded, missing
       '06T08:00:30Z,up',
     ];
     const cwd = folderWith({ 'x.csv': `time,status\n${rows.map((row) => `2026-12-${row}\n`).join('')}` });
-    const { stdout } = await flatline(['trace', 'import', 'x.csv'], { cwd });
+    const { stdout } = await flatline(['trace', 'import', 'x.csv', '--long-gaps', 'breaks'], { cwd });
     expect(stdout).toContain('4 heartbeats received, 1 lost, on 1 link in 30s\n');
-    expect(stdout).toMatch(/\nbreaks, .*--long-gaps outages\):\n {2}120h {3}2026-12-01 08:00:20 UTC\n/);
+    expect(stdout).toMatch(/\nbreaks, .*:\n {2}120h {3}2026-12-01 08:00:20 UTC\n/);
   });
 
   test('reads standard input with all options of a format, and prints JSON', async () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { importLogText } from '../../../dev/testing/logs.ts';
+import { listHeartbeatCaveats } from '../../../trace/caveats.ts';
 
 const START = Date.UTC(2026, 10, 2, 8);
 const MINUTE = 60_000;
@@ -20,14 +21,20 @@ const GAP = { from: 2 * HOUR - 30_000, length: 2 * HOUR + 30_000 };
 test.each([
   ['a table', table(SPLIT, failsOnce)],
   ['a status log', SPLIT.map((at) => `${stamp(at)} db1 is ${failsOnce(at) ? 'down' : 'up'}\n`).join('')],
-])('a long gap between successes is a break in %s that lists failures', async (_, text) => {
-  const { imported, trial, said } = await importLogText(text);
+])('a long gap between successes needs --long-gaps in %s that lists failures', async (_, text) => {
+  await expect(importLogText(text, { ignoreUnread: true })).rejects.toMatchObject({
+    code: 'missing-value',
+    fix: expect.stringMatching(/--long-gaps breaks.*--long-gaps outages/),
+  });
+  const { imported, trace, trial, said } = await importLogText(text, { longGaps: 'breaks' });
+  expect(listHeartbeatCaveats(trace)).toEqual([expect.stringContaining('leaves out 2.01h')]);
   expect(imported).toMatchObject({ breaks: [GAP], links: 1, lost: 1, duration: 4 * HOUR - MINUTE });
   expect(imported.silences[0].length).toBe(MINUTE);
   expect(trial.observations.map(({ from }) => from)).toEqual([0, 4 * HOUR]);
   expect(said).toHaveLength(1);
   const kept = await importLogText(text, { longGaps: 'outages' });
   expect([kept.imported.breaks, kept.imported.silences[0]]).toMatchObject([[], GAP]);
+  expect(listHeartbeatCaveats(kept.trace)).toEqual([]);
 });
 
 test.each([
@@ -77,7 +84,9 @@ test('a gap of one link is an outage while another has rows', async () => {
 });
 
 test('a link keeps the silence that it has beside a break', async () => {
-  const { imported, trial } = await importLogText(fleet({ a: SPLIT, b: during([0, 1], [5, 6]) }));
+  const { imported, trial } = await importLogText(fleet({ a: SPLIT, b: during([0, 1], [5, 6]) }), {
+    longGaps: 'breaks',
+  });
   expect(imported.breaks).toEqual([GAP]);
   expect(imported.openOutages).toEqual(Array(2).fill({ peer: 'b', when: 'break', length: HOUR }));
   expect(trial.observations[2].until).toBe(GAP.from);

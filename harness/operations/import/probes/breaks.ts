@@ -74,8 +74,8 @@ function computeMinLongGap(interval: Ms): number {
 }
 
 /**
- * Returns the long gaps that are breaks. Only a log with rows of failures can show that: had the links been
- * down, its logger would have written some.
+ * Returns the long gaps that the user has declared as breaks. Otherwise a gap is an outage, or stops the import if
+ * the log suggests a break: it has rows of failures, but none beside the gap.
  * @param describeTime names a time of the log for a message
  */
 export function findBreaks(
@@ -93,25 +93,24 @@ export function findBreaks(
     (gap) => gap.until - gap.from > computeMinLongGap(interval) && holes.some((hole) => overlaps(hole, gap)),
   );
   if (job.longGaps !== undefined) return job.longGaps === 'breaks' ? gaps : [];
+  if (gaps.length === 0) return [];
   const logsFailures = observations.some(({ hasFailures }) => hasFailures);
   const suspicious = holes.filter(({ suggestsOutage }) => suggestsOutage);
-  const isBreak = (gap: TimeSpan): boolean => logsFailures && !suspicious.some((hole) => overlaps(hole, gap));
-  const breaks = gaps.filter(isBreak);
-  const outages = gaps.filter((gap) => !isBreak(gap));
-  if (outages.length === 0) return breaks;
-  const longest = outages.reduce((a, b) => (b.until - b.from > a.until - a.from ? b : a));
-  const others = outages.length > 1 ? `, and in ${pluralize(outages.length - 1, 'shorter gap')}` : '';
+  const mayHaveBreak = logsFailures && gaps.some((gap) => !suspicious.some((hole) => overlaps(hole, gap)));
+  const longest = gaps.reduce((a, b) => (b.until - b.from > a.until - a.from ? b : a));
+  const others = gaps.length > 1 ? `, and in ${pluralize(gaps.length - 1, 'shorter gap')}` : '';
   const problem = `no link has a row for ${formatDuration((longest.until - longest.from) / 1000)} from ${describeTime(longest.from)}${others}`;
   const mayBeClockChange =
     log.calendar?.hasLocalTimes && !job.timeZone && longest.until - longest.from < 2000 * HOUR;
   const zoneHint = mayBeClockChange ? '; if the clocks changed, pass --time-zone' : '';
-  if (2 * totalSpanDuration(outages) > totalSpanDuration(watched) - totalSpanDuration(breaks))
-    throw new FlatlineError('missing-value', `${problem}, which is most of the log`, {
+  const doubt = mayHaveBreak ? 'and the log does not show why' : 'which is most of the log';
+  if (mayHaveBreak || 2 * totalSpanDuration(gaps) > totalSpanDuration(watched))
+    throw new FlatlineError('missing-value', `${problem}, ${doubt}`, {
       where: job.file,
       fix: `pass --long-gaps breaks if the logger was off, or --long-gaps outages if the links were down${zoneHint}`,
     });
   job.warn(`${problem}. That counts as an outage; if the logger was off, pass --long-gaps breaks${zoneHint}`);
-  return breaks;
+  return [];
 }
 
 function listTimesWithRows({ from, until, holes }: ObservedRows): TimeSpan[] {

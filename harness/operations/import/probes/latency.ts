@@ -2,6 +2,7 @@
  * Decides whether the latencies of a log become the delays of its heartbeats, and whether its times say when
  * each probe was sent or when its reply arrived. As with ping, the whole round trip counts as the delay.
  */
+import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatList, nounForCount, pluralize } from '../../../base/util/text.ts';
 import { HOUR, MINUTE } from '../../../base/util/units.ts';
 import type { TraceMetadata } from '../../../trace/trace.ts';
@@ -19,7 +20,7 @@ export interface LatencyDecision extends Pick<TraceMetadata, 'sendTimes' | 'cloc
   readonly method?: string;
 }
 
-/** No probe waits this long for a reply, so a larger value is another quantity. A judgement call. */
+/** Few probes wait this long for a reply. If most values are larger, they are another quantity. A judgement call. */
 const MAX_LATENCY_MICROS = 1000 * HOUR;
 const MAX_LISTED_LINES = 5;
 
@@ -48,6 +49,11 @@ export function decideOnLatencies(job: ConversionJob, { times, clock }: LogDescr
     if (!times.mayBeWording && missing) job.unused.addNotice(`trusted the status of ${missing}`);
     return { ...withoutLatencies, mayOmitLatency: true, method };
   }
+  if (survey.impossibleLine !== undefined)
+    throw new FlatlineError('invalid-value', 'the latency is longer than the log', {
+      where: `${job.file}:${survey.impossibleLine}`,
+      fix: 'correct its unit, or mark the probe as failed',
+    });
   if (times.role === undefined) job.warn(`${INFERRED_ROLE_NOTES[role!]}; if that is wrong, ${times.roleFix}`);
   if (missing) job.warn(`assumed no delay for ${missing}`);
   return {
@@ -64,7 +70,9 @@ interface LatencySurvey {
   /** The number of replies without a latency, and the first lines that have them. */
   missing: number;
   readonly missingLines: Set<number>;
-  tooLongLine: number | undefined;
+  tooLong: number;
+  /** A line whose latency is too long and outlasts its link's rows, as a code for "no reply" does. */
+  impossibleLine?: number;
   /** The largest rises in latency, largest first. */
   readonly rises: LatencyRise[];
 }
@@ -88,13 +96,7 @@ const MIN_AGREEING_FRACTION = 0.8;
 const SCHEDULE_TOLERANCE = 0.25;
 
 function surveyLatencies(allSeries: readonly ProbeSeries[]): LatencySurvey {
-  const survey: LatencySurvey = {
-    replies: 0,
-    missing: 0,
-    missingLines: new Set(),
-    tooLongLine: undefined,
-    rises: [],
-  };
+  const survey: LatencySurvey = { replies: 0, missing: 0, missingLines: new Set(), tooLong: 0, rises: [] };
   const { rises, missingLines } = survey;
   for (const series of allSeries) {
     const loaded = series.load();
@@ -106,7 +108,10 @@ function surveyLatencies(allSeries: readonly ProbeSeries[]): LatencySurvey {
       if (Number.isNaN(latency[row])) {
         survey.missing++;
         if (missingLines.size < MAX_LISTED_LINES) missingLines.add(line[row]!);
-      } else if (latency[row]! > MAX_LATENCY_MICROS) survey.tooLongLine ??= line[row];
+      } else if (latency[row]! > MAX_LATENCY_MICROS) {
+        survey.tooLong++;
+        if (latency[row]! > time.at(-1)! - time[0]!) survey.impossibleLine ??= line[row]!;
+      }
       const size = latency[row]! - latency[row - 1]!;
       if (!(size >= MIN_RISE_MICROS && size > (rises[MAX_EXAMINED_RISES - 1]?.size ?? 0))) continue;
       rises.push({ size, role: classifyRise(size, time[row]! - time[row - 1]!, interval) });
@@ -134,10 +139,10 @@ function voteOnRole(rises: readonly LatencyRise[]): TimeRole | undefined {
 function findProblem(
   { probes }: ConversionJob,
   { roleFix }: LoggedLatencies,
-  { replies, missing, tooLongLine }: LatencySurvey,
+  { replies, missing, tooLong }: LatencySurvey,
   role: TimeRole | undefined,
 ): string | undefined {
-  if (tooLongLine !== undefined) return `it is over an hour in line ${tooLongLine}; check its unit`;
+  if (2 * tooLong > replies - missing) return 'it is over an hour in most lines; check its unit';
   if (2 * missing >= replies) return `only ${replies - missing} of ${replies} heartbeats have a readable one`;
   if (role === undefined) return `the times may be send or arrival times; ${roleFix}`;
   const lacksSeconds = probes.series.some(({ resolution }) => resolution === 1000 * MINUTE);

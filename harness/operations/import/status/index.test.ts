@@ -232,6 +232,14 @@ test('a message about something else is no heartbeat', async () => {
   expect(said.at(-1)).toContain('alert sent successfully');
 });
 
+test.each([
+  ['another name', (minute: number) => `${time(minute)} db2 is up`],
+  ['a time that cannot be read', (minute: number) => `at 10:0${minute} db1 is up`],
+])('successes with %s are not dropped', async (_, write) => {
+  const log = toLog((minute) => (minute < 7 ? `${time(minute)} db1 is up` : write(minute)));
+  await expect(importLogText(log)).rejects.toMatchObject({ code: 'unread-input', where: 'x.log:8' });
+});
+
 test('a status word in the name of a sender does not make it a status', async () => {
   expect(
     await listLinks(toLog((minute) => [`${time(minute)},Good Hope,12.5`, `${time(minute)},Dead Sea,12.5`])),

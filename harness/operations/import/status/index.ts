@@ -34,6 +34,8 @@ const UNCLEAR_HINT = 'name the words that mean success with --up, or those that 
 const SEVERAL_HOSTS_HINT =
   'the line has several hosts or results: write one line per host, or pair each name with its result, as in "db1: UP | db2: DOWN"';
 const UNNAMED_HINT = 'name the host on every line, or keep the lines of one host with grep';
+const RENAMED_HINT =
+  'the line looks like a check, but has another name: give each host one name, or keep the lines of one host with grep';
 const TIE_HINT =
   'the check before has the same time but another result: remove the lines that are no checks, or name the host on every line';
 
@@ -80,6 +82,7 @@ type StoredCheck = readonly [
 ];
 
 const MAX_KEPT_LATENCIES = 100;
+const MAX_KEPT_SHAPES = 1000;
 /** The name by which `--columns` refers to the words on a line that were not understood. */
 const TEXT_LABEL = 'text';
 
@@ -106,6 +109,9 @@ class StatusLogReader {
     hasWhole: false,
   };
   readonly #ties = new TiedCheckFilter();
+  readonly #readShapes = new Set<string | undefined>();
+  /** The first success of each shape that belongs to no sender. */
+  readonly #skippedShapes = new Map<string | undefined, NumberedLogLine>();
   #hasSkippedNames = false;
   #lastOutcome: CheckOutcome | undefined;
   /** The words beside the latency on the first line that has nothing else. */
@@ -143,7 +149,8 @@ class StatusLogReader {
     if (line.kind === 'other') {
       // The lines of an error message may follow a failed check. A header comes before all checks.
       const isNewFailure = line.outcome === 'down' && (this.#lastOutcome ?? 'down') !== 'down';
-      this.#job.unused.addLine(line.source, isNewFailure);
+      const hasUnreadTime = line.outcome === 'up' && /\d:\d\d/.test(line.source.text);
+      this.#job.unused.addLine(line.source, isNewFailure || hasUnreadTime);
       return;
     }
     if (line.unread?.kind === 'unclear') this.#reject(line.source, SEVERAL_HOSTS_HINT);
@@ -177,6 +184,8 @@ class StatusLogReader {
     const senders = this.#subjects[this.#isLatencyLog ? 'all' : 'explicit'].decide();
     const latencyParser = new LatencyParser(file, options.unit, this.#latencies.texts);
     await this.#checks.forEach((check) => this.#addProbe(check, senders, latencyParser));
+    for (const [shape, source] of this.#skippedShapes)
+      if (this.#readShapes.has(shape)) this.#reject(source, RENAMED_HINT);
     const perName = senders.kind === 'several' ? ', with one sender per name' : '';
     return {
       numbering: 'checks',
@@ -198,11 +207,13 @@ class StatusLogReader {
     const series = outcome === 'unclear' ? undefined : this.#findSeries(report, outcome, senders, fields);
     const isLost = outcome === 'down';
     if (!series) {
+      if (outcome === 'up') this.#skippedShapes.getOrInsert(report.shape, source);
       if (isLost) this.#reject(source, UNNAMED_HINT);
       else unused.addLine(source, outcome === 'unclear');
       probes.addOtherRow(time);
       return;
     }
+    if (this.#readShapes.size < MAX_KEPT_SHAPES) this.#readShapes.add(report.shape);
     const labels = [...fields, [TEXT_LABEL, report.wording] as const];
     for (const [name, value] of labels)
       if (!this.#given.roles.has(name)) probes.labels.add(series, name, value, time);

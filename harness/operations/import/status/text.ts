@@ -1,6 +1,8 @@
 /** Interprets what a script wrote after a check, such as `db1 is UP` or `{"ok": false}`. */
 import { parseStatusWord } from '../cell-values.ts';
+import { ENGLISH_WEEKDAY } from '../date-words.ts';
 import type { WrittenLatency } from '../latencies.ts';
+import { withoutDate } from '../line-time.ts';
 import { isAddressName, isGenericColumnName, isHostName, normalizeColumnName } from '../names.ts';
 import { removeCredentials, toSafeSenderName } from '../sender-names.ts';
 import {
@@ -28,6 +30,8 @@ export interface StatusReport {
   readonly subject: CheckSubject | undefined;
   /** The words and bare zeros on the line that were not understood. */
   readonly wording: string;
+  /** The line without its names and numbers, which is the same for checks that one script wrote. */
+  readonly shape?: string;
   /** The values that look like a latency. */
   readonly latencies?: readonly WrittenLatency[];
   readonly isJson?: boolean;
@@ -36,6 +40,7 @@ export interface StatusReport {
 const ADDRESS =
   /(?<![\w.-])(?:[a-z][a-z\d+]{1,10}:\/\/[^\s"',;|<>)\]]+|(?:\d{1,3}(?:\.\d{1,3}){3}|(?:[a-z\d][a-z\d-]{0,62}\.){1,8}[a-z]{2,24}|localhost)(?::\d+)?(?![\w-]))/gi;
 const IPV6_ADDRESS = /^(?=.*::|(?:[^:]+:){7})[\da-f:]{2,39}$/i;
+const WORD = /\p{L}[\p{L}\d_-]*/gu;
 const ADDRESS_MARK = '\u0002';
 /** Matches the word between an address and its port, as in `10.0.0.1 port 80`. */
 const SEPARATE_PORT = /(?<=\.\w+) port (?=\d)/gi;
@@ -54,7 +59,14 @@ export function parseStatusReports(text: string): StatusReport[] {
   const signs = createOutcomeSigns();
   const description = describeLine(line, signs);
   const outcome = decideOutcome(signs);
-  return outcome ? [{ outcome, ...description, ...describeLatencies(text, line) }] : [];
+  const shape = toShape(text, description.wording);
+  return outcome ? [{ outcome, shape, ...description, ...describeLatencies(text, line) }] : [];
+}
+
+function toShape(text: string, wording: string): string {
+  const names = wording.split(' ');
+  const words = withoutDate(text).replaceAll(ADDRESS, '').match(WORD) ?? [];
+  return words.map((word) => (names.includes(word) || ENGLISH_WEEKDAY.test(word) ? '_' : word)).join(' ');
 }
 
 /** Returns the report of a line that has no sign of an outcome. */
@@ -74,7 +86,7 @@ function describeLatencies(text: string, line: SplitStatusLine): Pick<StatusRepo
 
 /** Adds the signs of a line, and returns what else it says. */
 function describeLine(line: SplitStatusLine, signs: OutcomeSigns): Omit<StatusReport, 'outcome'> {
-  const sentence = readFields(line, signs).replaceAll(SEPARATE_PORT, ':');
+  const sentence = withoutDate(readFields(line, signs)).replaceAll(SEPARATE_PORT, ':');
   const addresses = sentence.match(ADDRESS) ?? [];
   // The address after "from" may be that of a router, which reports that the host is unreachable.
   const isRouted = /\bfrom \S+.*unreachable/i.test(sentence);
@@ -94,7 +106,9 @@ function describeLine(line: SplitStatusLine, signs: OutcomeSigns): Omit<StatusRe
 }
 
 function listMeaningfulWords(text: string): string[] {
-  return (text.match(/\p{L}[\p{L}\d_-]*/gu) ?? []).filter((word) => !FILLER.test(word));
+  const words = (text.match(WORD) ?? []).filter((word) => !FILLER.test(word));
+  // A weekday beside a name would make another sender of it each day.
+  return words.length > 1 ? words.filter((word) => !ENGLISH_WEEKDAY.test(word)) : words;
 }
 
 /** Adds the signs of the fields, and returns the line's text with the fields that were not understood. */

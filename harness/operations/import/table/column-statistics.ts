@@ -1,5 +1,5 @@
 /** Counts the kinds of values in a table's column, from which its role is inferred. */
-import { EMPTY_CELL_REGEX, parseCellNumber, parseStatusWord } from '../cell-values.ts';
+import { EMPTY_CELL_REGEX, IP_ADDRESS, parseCellNumber, parseStatusWord } from '../cell-values.ts';
 
 /**
  * A column needs at least this many filled cells before its empty cells can mean "not probed" rather than
@@ -30,6 +30,7 @@ export class ColumnValueStatistics {
   max = Number.NEGATIVE_INFINITY;
   minPositive = Number.POSITIVE_INFINITY;
   isConstant = true;
+  hasOnlyAddresses = true;
   #first: string | undefined;
   #rises = 0;
   #falls = 0;
@@ -49,6 +50,7 @@ export class ColumnValueStatistics {
     }
     if (this.values.size < MAX_KEPT_VALUES) this.values.add(cell);
     this.filled++;
+    this.hasOnlyAddresses &&= IP_ADDRESS.test(cell);
     const value = parseCellNumber(cell);
     if (Number.isNaN(value)) {
       const word = parseStatusWord(cell);
@@ -92,7 +94,7 @@ export class ColumnValueStatistics {
   /** Whether the column might be a latency under a name that flatline does not know. */
   get mayBeLatency(): boolean {
     const isMeasured = this.isNumeric && !this.isConstant && !this.isBinary && !this.isCounter;
-    return isMeasured && this.httpOks <= this.numbers / 2;
+    return isMeasured && !this.hasOnlyAddresses && this.httpOks <= this.numbers / 2;
   }
 
   /**

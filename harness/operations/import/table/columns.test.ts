@@ -43,10 +43,50 @@ test.each([
     (ok, at, i) => `${stamp(at)},db1,${i === 1 ? '' : '10.0.0.1'},${ok ? 'up' : 'down'}`,
     'db1',
   ],
+  [
+    'time,host,ip,rtt_ms',
+    (ok, at, i) => `${stamp(at)},db1,${ok ? `${i === 1 ? '' : '10.0.0.1'},3` : ','}`,
+    'db1',
+  ],
+  [
+    'time,host,via,status',
+    (ok, at, i) => `${stamp(at)},db1,${i === 1 ? '' : '10.0.0.1'},${ok ? 'up' : 'down'}`,
+    'db1',
+  ],
 ])('%s may lack an address: %#', async (header, formatRow, peer) => {
   const { imported } = await importLogText(table(header, formatRow));
   expect(imported).toMatchObject({ links: 1, heard: 8, lost: 2 });
   expect(imported.silences[0]).toMatchObject({ peer, length: 3000 });
+});
+
+test('a duration without an address may be that of a failure', async () => {
+  const text = table('time,host,ip,duration_ms', (ok, at) => `${stamp(at)},db1,${ok ? '10.0.0.1' : ''},3`);
+  await expect(importLogText(text)).rejects.toMatchObject({ code: 'unread-input', where: 'x.log:6' });
+});
+
+test.each([
+  ['time,host,rtt_ms', (ok, at) => `${stamp(at)},db1${ok ? ',3' : ''}`],
+  ['time,rtt_ms,ttl,comment', (ok, at) => `${stamp(at)}${ok ? ',3,64' : ''}`],
+  ['time,status,note', (ok, at) => `${stamp(at)},${ok ? 'up' : 'down,no route'}`],
+  ['seq,sent_ms,arrived_ms', (ok, at, i) => `${i},${at}${ok ? `,${at + 3}` : ''}`],
+])('the cells that a row below %s lacks are empty', async (header, formatRow) => {
+  const { imported } = await importLogText(table(header, formatRow));
+  expect(imported).toMatchObject({ links: 1, heard: 8, lost: 2 });
+  expect(imported.silences[0].length).toBe(3000);
+});
+
+test.each([
+  [(second) => `Mon Nov  2 08:00:0${second} 2026`],
+  [(second) => `Mon Nov  2 08:00:0${second} UTC 2026`],
+  [(second) => `Mon Nov  2 09:00:0${second} CET 2026`, 'Europe/Berlin'],
+  [(second) => `Mon Nov 02 2026 09:00:0${second} GMT+0100 (Central European Standard Time)`],
+])('a date is spelled out below a header with spaces: %#', async (formatDate, timeZone) => {
+  const text = table(
+    'Sent At,Mean RTT (ms),Check Status',
+    (ok, _, i) => `${formatDate(i)},${ok ? '3,up' : ',down'}`,
+  );
+  const { imported } = await importLogText(text, { timeZone });
+  expect(imported).toMatchObject({ heard: 8, lost: 2, about: { startedAt: START, sendTimes: 'stamped' } });
 });
 
 test.each([

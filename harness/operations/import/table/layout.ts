@@ -269,7 +269,7 @@ function holdsNames({ name, cells }: SampledColumn, rowCount: number): boolean {
     cells.length > rowCount / 2 &&
     isTrueForMost(cells, (cell) => SENDER_NAME.test(cell)) &&
     !cells.some(parseStatusWord) &&
-    !(name === '' && isTrueForMost(cells, isStatusPhrase))
+    !(name === '' && isTrueForMost(cells, (cell) => isStatusPhrase(cell) || isHostWithResult(cell)))
   );
 }
 
@@ -335,11 +335,13 @@ function isPlainTable(columns: readonly SampledColumn[], rows: Records): boolean
   if (listsHostsInCells || columns.some(({ name }) => LOG_NAME.test(name))) return false;
   const isTimeNamed = MAIN_TIME_NAMES.some((pattern) => pattern.test(normalizeColumnName(times[0]!.name)));
   if (isTimeNamed && peer && findLinkRole(peer.name)) return true;
+  const fitsColumns = ({ length }: readonly string[]): boolean =>
+    length === columns.length || (isTimeNamed && length > 1 && length < columns.length);
   const holdsNumbers = ({ cells }: SampledColumn): boolean => isTrueForMost(cells, isValue);
   const hasStatus =
     isTimeNamed && others.some((column) => holdsNumbers(column) && classifyColumnName(column.name));
   return (
-    (rows.length === 0 || isTrueForMost(rows, ({ length }) => length === columns.length)) &&
+    (rows.length === 0 || isTrueForMost(rows, fitsColumns)) &&
     (hasStatus ||
       others.every(
         (column) => holdsNumbers(column) || isTrueForMost(column.cells, (cell) => SENDER_NAME.test(cell)),

@@ -133,7 +133,8 @@ export class TableReader {
     const optional = unused.filter(
       (column) =>
         holdsLatencies(this.#getName(column), this.#profiles.get(column)!) ||
-        findLinkRole(this.#getName(column)),
+        findLinkRole(this.#getName(column)) ||
+        this.#profiles.get(column)!.hasOnlyAddresses,
     );
     return {
       statuses,
@@ -174,10 +175,13 @@ export class TableReader {
     const statesSuccess = ({ column }: { readonly column: number }): boolean =>
       !results.latencies?.chosen.includes(column) &&
       (options.up !== undefined || isExplicitStatus(cells[column] ?? ''));
+    // A request that fails has a duration too, but no round trip.
+    const hasReply = columns.some(({ column }) => /rtt|ping|latency/i.test(this.#getName(column)));
     for (const column of results.unused) {
       const cell = cells[column] ?? '';
       const isExcused =
         results.optional.has(column) && (EMPTY_CELL_REGEX.test(cell) || IP_ADDRESS.test(cell));
+      if (hasReply && cell === '' && this.#profiles.get(column)!.hasOnlyAddresses) continue;
       if (!isExcused || !(this.#parser.arrived || columns.some(statesSuccess)))
         unused.addCell(this.#getName(column), cell, row.peer ?? '', source);
     }

@@ -150,8 +150,7 @@ export class RowParser {
       this.#job.unused.addLine(source, !isTotal && this.#mayBeProbe(cells));
       return undefined;
     }
-    if (cells.length < roles.length || cells.findLastIndex(Boolean) >= roles.length)
-      this.#job.unused.addLine(source, true);
+    if (cells.findLastIndex(Boolean) >= roles.length) this.#job.unused.addLine(source, true);
     const seq = EMPTY_CELL_REGEX.test(seqText) ? undefined : fields.seq(seqText, header[this.#seq] || 'seq');
     if (!this.time && seq! <= this.#lastCount)
       throw fields.error('the count does not rise', { fix: 'sort the rows, and import each run separately' });

@@ -256,7 +256,6 @@ test.each([
   ['an empty send time', `${HEAD}0,,1\n`, 'unread-input', 'x.log:2', '0,,1'],
   ['a negative number', `${HEAD}-1,0,1\n`, 'invalid-file', 'x.log:2', 'seq'],
   ['a number above 2^32 - 1', `${HEAD}4294967296,0,1\n`, 'invalid-file', 'x.log:2', 'seq'],
-  ['a missing field', `${HEAD}0,0,1\n1,100\n`, 'unread-input', 'x.log:3', '1,100'],
   ['an extra field', `${HEAD}0,0,1,2\n`, 'unread-input', 'x.log:2', '0,0,1,2'],
   [
     'an empty peer among several',

@@ -1,6 +1,6 @@
 /** Parses a column of times: dates, Unix times, or numbers with a unit. */
 import { MINUTE } from '../../../base/util/units.ts';
-import { addMissingSeconds, isTimestampCell } from '../cell-values.ts';
+import { addMissingSeconds, isTimestampCell, respellDate } from '../cell-values.ts';
 import type { ImportJob } from '../define.ts';
 import type { LineFieldParser, TimeUnit } from '../lines.ts';
 import type { LogTimestampParser } from '../log-clock.ts';
@@ -76,7 +76,7 @@ export class TimeColumn {
   }
 
   #getText(cells: readonly string[]): string {
-    const time = cells[this.index] ?? '';
+    const time = respellDate(cells[this.index] ?? '');
     return this.#dateIndex < 0 ? time : `${cells[this.#dateIndex] ?? ''} ${time}`.trim();
   }
 }
