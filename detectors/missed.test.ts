@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import missedDetector from './missed.ts';
+import { getWrappedDetector } from './wrappers/built-in.ts';
 
 function deadlines(params: Record<string, unknown>, arrivals: number[], phase = 0) {
   const missed = createTestDetector('missed', params, 100, phase);
@@ -96,4 +97,24 @@ test.each([
 
 test('ping needs a timeout', () => {
   expect(missedDetector.params.safeParse({ mode: 'ping' }).error?.issues[0]?.path).toEqual(['grace']);
+});
+
+test('with replyWait, ping sleeps after each timeout, and ignores the pings of that sleep', () => {
+  const definition = getWrappedDetector('missed');
+  const params = definition.params.parse({
+    mode: 'ping',
+    misses: 3,
+    grace: '5s',
+    answerTimeout: '5s',
+    replyWait: '100%',
+  });
+  const getDeadlineAfter = (...answered: number[]) => {
+    const missed = definition.create(params, { interval: 5000, roundTrip: true });
+    return answered.map((seq) => missed.heartbeat(5000 * seq, seq, 5000 * seq)).at(-1);
+  };
+  // HAProxy with `inter 5s fall 3` probes a hung backend at 5, 15 and 25 s, and gives up at 30 s.
+  expect(getDeadlineAfter(0)).toBe(30_000);
+  expect([1, 2, 3, 4, 5].map((seq) => getDeadlineAfter(0, seq))).toEqual([
+    35_000, 30_000, 45_000, 30_000, 55_000,
+  ]);
 });

@@ -76,12 +76,12 @@ export const replyWaitWrapper = defineWrapper<string>({
   value: z
     .string()
     .regex(
-      /^(?:100|\d{1,2}(?:\.\d+)?)%(?::[1-9]\d*)?$/,
+      /^(?:100|\d{1,2}(?:\.\d+)?)%(?::[1-9]\d*(?:\.5)?)?$/,
       'expected a share of the interval, as in "100%" or "0%:3"',
     )
     .meta({ examples: ['100%', '0%:3'] })
     .describe(
-      'With round trips: the sender awaits each reply, then sleeps at least this share of its interval. `100%:3` awaits three in a row.',
+      'With round trips: the sender awaits each reply, then sleeps at least this share of its interval. `100%:3` awaits three in a row. With `missed:mode=ping`, it also sleeps after each `answerTimeout`.',
     ),
   wrap: (inner, text, context) => withAddedGap(inner, context, parseReplyWait(text, context.interval)),
 });

@@ -1,5 +1,6 @@
 /** Finds the timeouts that a detector sets after regular heartbeats, be it a plain one or part of a model. */
 
+import { findRetryDelay } from '../../../../detectors/missed.ts';
 import { WITHOUT_CHANCE } from '../../../../detectors/wrappers/index.ts';
 import { parseFirstProbes, parseReplyWait } from '../../../../detectors/wrappers/slow-link.ts';
 import type { Detector, DetectorDefinition } from '../../../base/detector.ts';
@@ -122,7 +123,11 @@ export function createTimeoutSampler(watcher: Watcher, roundTrip: Ms = 0): (rand
 }
 
 export function withoutSlowLink(watcher: Watcher): Watcher {
-  return { ...watcher, params: { ...watcher.params, ...WITHOUT_SLOW_LINK } };
+  const params: Watcher['params'] = { ...watcher.params, ...WITHOUT_SLOW_LINK };
+  // The sleeps after pings that time out need no slow link, so they stay in the timeout.
+  const sleeps = getRetryDelay(watcher) * (Number(params['misses'] ?? 1) - 1);
+  if (sleeps > 0) params['grace'] = Number(params['grace']) + sleeps;
+  return { ...watcher, params };
 }
 
 /** Whether the timeout after a heartbeat may depend on how late that one, or an earlier one, was. */
@@ -131,11 +136,11 @@ export function canNoticeLateness(watcher: Watcher): boolean {
 }
 
 /** Creates the detector for heartbeats that all count. */
-export function createDetectorWithoutChance(
-  { definition, interval, params, roundTrip }: Watcher,
-  phase: number,
-): Detector {
-  const certain = { ...params, ...WITHOUT_CHANCE, answerTimeout: undefined, cutoff: undefined };
+export function createDetectorWithoutChance(watcher: Watcher, phase: number): Detector {
+  const { definition, interval, params, roundTrip } = watcher;
+  // A sender that sleeps after a timeout needs it for its schedule.
+  const answerTimeout = getRetryDelay(watcher) > 0 ? params['answerTimeout'] : undefined;
+  const certain = { ...params, ...WITHOUT_CHANCE, answerTimeout, cutoff: undefined };
   return definition.create(certain, { interval, phase, roundTrip });
 }
 
@@ -171,6 +176,17 @@ export function getLongestAcceptedDelay(params: Watcher['params']): Ms {
  */
 export function countHeartbeatsWithin(silence: Ms, interval: Ms): number {
   return Math.ceil(silence / interval - 1e-9) - 1;
+}
+
+/** Returns how much later than on schedule a ping follows one that was lost. */
+export function getRetryDelay(watcher: Watcher): Ms {
+  return watcher.definition.name === 'missed' ? findRetryDelay(watcher.params, watcher) : 0;
+}
+
+/** Like `countHeartbeatsWithin`, for heartbeats that are all lost. */
+export function countAttemptsWithin(silence: Ms, watcher: Watcher): number {
+  const retryDelay = getRetryDelay(watcher);
+  return countHeartbeatsWithin(silence + retryDelay, watcher.interval + retryDelay);
 }
 
 /**

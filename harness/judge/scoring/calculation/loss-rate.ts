@@ -17,6 +17,7 @@ import {
   createDetectorWithoutChance,
   createTimeoutSampler,
   getLongestAcceptedDelay,
+  getRetryDelay,
   probeTimeout,
   type Watcher,
   withoutSlowLink,
@@ -123,6 +124,7 @@ function sampleRates(watcher: Watcher, link: LossyLink, learns: Learning, count:
     });
   const calmTimeout = probeTimeout(watcher, PROBED_PHASE, link.roundTrip);
   const drawTimeout = createTimeoutSampler(learned ? withoutSlowLink(watcher) : watcher, link.roundTrip);
+  const retryDelay = getRetryDelay(watcher);
   const getStreamRisk = createStreamRisk(stream);
 
   /** Returns the probability that the deadline after a heartbeat expires. */
@@ -131,13 +133,15 @@ function sampleRates(watcher: Watcher, link: LossyLink, learns: Learning, count:
     const at = heard.at[row]!;
     // A suspected peer cannot be suspected again, and a heartbeat that has queued up arrives with this one.
     if ((learned && learned[row]! <= at) || heard.at[row + 1] === at) return 0;
+    // A ping that the sender would have slept through leaves the risk with the reply before it.
+    if (learned && retryDelay > 0 && learned[row] === learned[row - 1]) return 0;
     const start = learned ? learned[row]! - calmTimeout : at;
     const latest = start + drawTimeout(getEvenRandomSource(seq)) - TIE_TOLERANCE_MS;
     // The next heartbeat may be under way, and is then known to be late.
     const next = schedule[seq + 1]!;
     if (isStream) return Math.min(1, getStreamRisk(latest - next) / getStreamRisk(at - next));
     let chances = 0;
-    while (chances < MAX_CHANCES && schedule[seq + 1 + chances]! < latest) chances++;
+    while (chances < MAX_CHANCES && schedule[seq + 1 + chances]! + chances * retryDelay < latest) chances++;
     return loss ** chances;
   };
   const heardShare = isStream ? heard.seq.length / (settlesAfter + count) : 1 - loss;

@@ -1,4 +1,5 @@
 /** Puts settings side by side, and names each by what tells it from the others. */
+
 import type { Ms } from '../../../../base/model/cluster.ts';
 import { getLongestInterval } from '../../../../base/model/exchange.ts';
 import { unique } from '../../../../base/stats/arrays.ts';
@@ -7,6 +8,7 @@ import { flatlineVersion } from '../../../../base/util/host.ts';
 import { listAssumptions } from '../../../../catalogue/systems/model/assumptions.ts';
 import { describeScope } from '../../../../catalogue/systems/model/scope.ts';
 import { describeModelLink } from '../../../../catalogue/systems/model/tolerance.ts';
+import { getRetryDelay } from '../../../../catalogue/systems/model/watcher.ts';
 import { formatUsingDefaultsNotice } from '../../../../catalogue/systems/settings/notices.ts';
 import { formatSettingValue } from '../../../../catalogue/systems/settings/value.ts';
 import { formatConfigurationLabel } from '../../../../judge/candidates/label.ts';
@@ -71,7 +73,10 @@ function describeDetector({ name, written, link }: LoadedDetector, conditions: S
   return {
     label: formatConfigurationLabel(name, written),
     ...computeSettingFigures(link, unique([link.transport, 'stream']), conditions),
-    recovery: { heartbeats, worst: heartbeats * getLongestInterval(observer) + delay },
+    recovery: {
+      heartbeats,
+      worst: heartbeats * getLongestInterval(observer) + getRetryDelay(observer) + delay,
+    },
     assumes: [],
     warnings: isSettled ? [] : ['Its timeout had not settled, so it may change later.'],
   };
