@@ -60,6 +60,19 @@ const ROW_REVISIONS: readonly AffectsRow[] = [
     (system === 'nats' && params['maxRoundTrip'] !== undefined) ||
     (system === 'rabbitmq:quorum-queues' && params['randomDelay'] === undefined) ||
     (system.startsWith('corosync') && (params['timeout'] as number) < 3 * interval),
+  // Models whose transport gives up first, or whose system has changed.
+  ({ modelledSystem: system = '' }) =>
+    system.startsWith('corosync') ||
+    (system.startsWith('orleans') && !system.startsWith('orleans:10.2')) ||
+    system === 'cockroachdb:rpc',
+  // A sender that awaits each reply also awaits a timeout.
+  ({ detector, file, params }, { roundTrip }) =>
+    detector === 'missed' &&
+    !file &&
+    roundTrip === true &&
+    params['mode'] === 'ping' &&
+    params['replyWait'] !== undefined &&
+    params['answerTimeout'] !== undefined,
 ];
 
 /** Returns the field that a scenario stores beside its `revision`. */

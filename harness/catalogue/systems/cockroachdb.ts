@@ -7,6 +7,7 @@ import {
   numberSetting,
   type SettingValues,
   type System,
+  type SystemDetectorModel,
 } from './model/define.ts';
 import { modelIdlePing } from './model/idle-ping.ts';
 import { modelRaftTicks } from './model/raft-ticks.ts';
@@ -30,6 +31,20 @@ const raftModel = (values: SettingValues) =>
  * over its lease.
  */
 const maxOffset = durationSetting('500ms', 'Maximum clock offset between nodes (the --max-offset flag).');
+
+const RPC_PING_INTERVAL_MS = 1000;
+/** The time and the timeout of gRPC's keepalive at each end of a connection (pkg/rpc/keepalive.go). */
+const CLIENT_KEEPALIVE_SILENCE_MS = 10_000 + 10_000;
+const SERVER_KEEPALIVE_SILENCE_MS = 2000 + 4000;
+
+/**
+ * Each ping follows one second after the last reply, whatever else the connection carries.
+ * @param keepaliveSilence the silence after which gRPC closes the connection
+ */
+function modelRpcHeartbeat(values: SettingValues, keepaliveSilence: number): SystemDetectorModel {
+  const timeout = values['COCKROACH_RPC_HEARTBEAT_TIMEOUT']!;
+  return modelIdlePing(RPC_PING_INTERVAL_MS, Math.min(timeout, keepaliveSilence - RPC_PING_INTERVAL_MS));
+}
 
 export default {
   ...defineSystem({
@@ -190,10 +205,27 @@ export default {
         unmodelledKey('COCKROACH_NETWORK_TIMEOUT', 'The default ping timeout is three times this value', {
           unless: ['2s'],
         }),
+        unmodelledKey(
+          ['COCKROACH_RPC_SERVER_TIMEOUT', 'COCKROACH_RPC_SERVER_KEEPALIVE_INTERVAL'],
+          'It changes when the other end closes a silent connection',
+        ),
       ],
-      // Each ping follows one second after the last reply, whatever else the connection carries.
-      model: (values) => modelIdlePing(1000, values.COCKROACH_RPC_HEARTBEAT_TIMEOUT),
-      note: 'The model covers the connections that a node opens. gRPC’s keepalive closes those that it has accepted after 6 s of silence, regardless of this timeout.',
+      model: (values) => modelRpcHeartbeat(values, CLIENT_KEEPALIVE_SILENCE_MS),
+      conditions: {
+        assumed: 'the node hangs',
+        others: [
+          {
+            when: 'the link drops all packets',
+            isOutage: true,
+            model: (values) => modelRpcHeartbeat(values, SERVER_KEEPALIVE_SILENCE_MS),
+          },
+        ],
+      },
+      warning: (values) =>
+        values.COCKROACH_RPC_HEARTBEAT_TIMEOUT > CLIENT_KEEPALIVE_SILENCE_MS - RPC_PING_INTERVAL_MS
+          ? 'gRPC’s keepalive closes a connection after 20 s of silence, so a timeout above 19 s has no effect'
+          : undefined,
+      note: 'The model covers the connections that a node opens. Regardless of the timeout, gRPC’s keepalive closes them after 20 s of silence, and their other end after 6 s.',
       limits: 'none',
     }),
   },

@@ -86,7 +86,8 @@ const TOLERATED_SILENCE: Record<string, string> = {
   'nomad:servers': '3s',
   opensearch: '33s',
   'opensearch:leader-check': '33s',
-  orleans: '25s',
+  orleans: '65s',
+  'orleans:10.2': '25s',
   patroni: '30.5s',
   pekko: '5.523s',
   'pekko:cross-dc': '14s',
@@ -133,7 +134,7 @@ const PROBE_TIMEOUTS: Record<string, string> = {
   'kubernetes:client-http2': '15s',
   opensearch: '10s',
   'opensearch:leader-check': '10s',
-  orleans: '10s',
+  'orleans:10.2': '10s',
   rapid: '1s',
   ray: '10s',
   scylladb: '22s',
@@ -196,4 +197,19 @@ describe.each(Object.entries(systems))('%s', (name, system) => {
       expect(known).toEqual(expect.arrayContaining(Object.keys(model.with)));
     }
   });
+});
+
+test('gRPC’s keepalive limits what a long timeout of CockroachDB’s heartbeat tolerates', () => {
+  const figures = predictFigures(systems['cockroachdb:rpc']!, { COCKROACH_RPC_HEARTBEAT_TIMEOUT: 30_000 });
+  expect(figures).toMatchObject({ toleratedPause: 19_000, worstDetection: 20_000 });
+});
+
+test.each([
+  // Corosync 3.1.7 with libknet 1.25 lost its token after these pauses, in 1 of 15 and 3 of 12 tries.
+  [3000, 1000],
+  [12_100, 4500],
+])('Corosync with a token timeout of %d ms tolerates less than a pause of %d ms', (token, fatalPause) => {
+  const system = systems['corosync']!;
+  const { toleratedPause } = predictFigures(system, { ...getDefaultSettingValues(system), token });
+  expect(toleratedPause).toBeLessThan(fatalPause);
 });

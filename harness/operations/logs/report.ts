@@ -32,7 +32,11 @@ import {
   buildRecordAndTuneInstructions,
   INCONCLUSIVE_EXIT_CODE_NOTE,
 } from '../tune/reports/recording-length.ts';
-import { describeSettingsFromFile, describeSettingsSource } from '../tune/reports/settings-file.ts';
+import {
+  buildModelVersionNote,
+  describeSettingsFromFile,
+  describeSettingsSource,
+} from '../tune/reports/settings-file.ts';
 import {
   buildWorstCaseFailoverColumn,
   describeFailoverTime,
@@ -59,6 +63,7 @@ export function buildSystemLogReport(result: LogAnalysisResult, system: System):
           ...buildSlownessBlocks(result).slice(isSlownessMainCause(result) ? 0 : 1),
           ...buildSuspicionBlocks(result, system),
           ...buildEffectiveSettingsNote(result, system),
+          ...buildModelVersionNote(system),
           ...buildOptionBlocks(result, system),
           ...buildNextStep(result, system),
           ...buildUnreadLinesWarning(result),

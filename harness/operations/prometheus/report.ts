@@ -32,7 +32,7 @@ import {
   buildRecordAndTuneInstructions,
   INCONCLUSIVE_EXIT_CODE_NOTE,
 } from '../tune/reports/recording-length.ts';
-import { describeSettingsSource } from '../tune/reports/settings-file.ts';
+import { buildModelVersionNote, describeSettingsSource } from '../tune/reports/settings-file.ts';
 import { buildWorstCaseFailoverColumn, listWorstCaseFootnotes } from '../tune/reports/takeover.ts';
 import type {
   GuaranteedBounds,
@@ -64,6 +64,7 @@ export function buildPrometheusReport(result: PrometheusResult, system: System):
         blocks: [
           ...(otherSentences.length > 0 ? [createTextBlock(otherSentences.join(' '))] : []),
           createTextBlock(describeSettingsSource(result, system), 'aside'),
+          ...buildModelVersionNote(system),
           ...(result.histograms.length > 0 ? [buildHistogramTable(result)] : []),
           buildOptionTable(result, system),
           ...[

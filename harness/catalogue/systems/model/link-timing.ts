@@ -31,7 +31,7 @@ interface Detector {
 
 interface TimedModel extends Detector, HeartbeatExchange, Partial<LinkTiming> {
   readonly interval: Ms;
-  readonly holder?: Detector & { readonly renewals?: Detector };
+  readonly holder?: Detector & { readonly renewals?: Detector; readonly waits?: 'never' };
 }
 
 /** Returns the model with the parameters that its timing implies. A parameter in `with` takes precedence. */
@@ -58,7 +58,7 @@ export function applyLinkTiming<Model extends TimedModel>(model: Model): Model {
   return {
     ...addParams(model, 0.5),
     roundTrip: true,
-    ...(holder && { holder: { ...addParams(holder, 1), ...renewals } }),
+    ...(holder && holder.waits !== 'never' && { holder: { ...addParams(holder, 1), ...renewals } }),
   };
 }
 

@@ -16,12 +16,26 @@ export function findEvidence({ verified, run }: System): keyof typeof EVIDENCE {
   return verified === 'source' && run ? 'product' : verified;
 }
 
-/** Returns undefined for a custom system that names no watcher. */
-export function describeScope(name: string, { crash, writtenPath }: System): string | undefined {
+/** Returns undefined for a custom system that names no version. */
+export function describeModelVersion(version: string): string | undefined {
+  return version === '' ? undefined : `The model follows ${version}.`;
+}
+
+/** Returns undefined for a custom system that names neither a watcher nor a version. */
+export function describeScope(name: string, { crash, writtenPath, version }: System): string | undefined {
   const builtIn = writtenPath === undefined ? systems[splitSizedName(name)?.base ?? name] : undefined;
   const direction =
     crash?.watcher &&
     `${crash.who.replace(/^./, (first) => first.toUpperCase())} is watched by ${crash.watcher}.`;
-  const evidence = builtIn && `The model was held to ${EVIDENCE[findEvidence(builtIn)]}.`;
-  return [direction, evidence].filter(Boolean).join(' ') || undefined;
+  const evidence = builtIn && `It was held to ${EVIDENCE[findEvidence(builtIn)]}.`;
+  return [direction, describeModelVersion(version), evidence].filter(Boolean).join(' ') || undefined;
+}
+
+/** Names the version of each built-in model among detector specs, such as `system:akka:threshold=10`. */
+export function describeModelVersions(specs: readonly string[]): string[] {
+  const names = specs.flatMap((spec) => /^system:([^=]+?)(?::[^:=]+=|$)/.exec(spec)?.[1] ?? []);
+  return [...new Set(names)].flatMap((name) => {
+    const system = systems[splitSizedName(name)?.base ?? name];
+    return system ? [`The model ${name} follows ${system.version}.`] : [];
+  });
 }

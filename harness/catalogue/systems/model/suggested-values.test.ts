@@ -235,6 +235,9 @@ const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
   ],
   'nats:route': [['route.go l.140', between('cluster.ping_interval', 1, 30_000)]],
   'nomad:servers': RAFT_MULTIPLIER,
+  orleans: [
+    ['SiloClusteringValidator.cs l.90', (v) => v['ProbeTimeout']! <= (v['MaxProbeTimeout'] || Infinity)],
+  ],
   patroni: [
     ['config.py l.320', between('ttl', 20_000)],
     ['config.py l.319', between('retry_timeout', 3000)],

@@ -23,6 +23,21 @@ function startPings(world: World, idleTime: Ms, timeout: Ms): () => void {
   return read;
 }
 
+/** The replies to CockroachDB's heartbeats also restart gRPC's keepalive (rpc/keepalive.go). */
+function startCockroachHeartbeats(world: World, values: SettingValues, idleTime: Ms, timeout: Ms): void {
+  const { observer, between, suspect } = world;
+  const read = startPings(world, idleTime, timeout);
+  const beat = (): void => {
+    const timer = observer.after(values['COCKROACH_RPC_HEARTBEAT_TIMEOUT']!, suspect);
+    sendPing(world, () => {
+      timer.cancel();
+      read();
+      observer.after(1000, beat);
+    });
+  };
+  observer.after(between(0, 1000), beat);
+}
+
 function listTimers(model: string, idleTime: string, timeout: string): SystemTimers[] {
   const start = (world: World, values: SettingValues) =>
     startPings(world, values[idleTime]!, values[timeout]!);
@@ -46,6 +61,14 @@ export default [
   ...listTimers('kubernetes:client-http2', 'HTTP2_READ_IDLE_TIMEOUT_SECONDS', 'HTTP2_PING_TIMEOUT_SECONDS'),
   {
     models: ['cockroachdb:rpc'],
-    start: (world, values) => startPings(world, 1000, values['COCKROACH_RPC_HEARTBEAT_TIMEOUT']!),
+    start: (world, values) => startCockroachHeartbeats(world, values, 10_000, 10_000),
+  },
+  {
+    models: ['cockroachdb:rpc'],
+    when: 'the link drops all packets',
+    // Replies to the keepalive's own pings let a slower link pass.
+    isPessimisticAt: () => true,
+    // The observer stands in for the other end, which hears the same silence.
+    start: (world, values) => startCockroachHeartbeats(world, values, 2000, 4000),
   },
 ] satisfies SystemTimers[];

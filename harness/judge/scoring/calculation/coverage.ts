@@ -59,7 +59,7 @@ export function prepareRateCalculation(
 
 function findUncoveredSetting({ constantTimeout, scaledFrom, holder }: Candidate): string | undefined {
   if (constantTimeout === undefined) return 'a detector whose timeout varies';
-  if (holder) return 'the holder of a lease';
+  if (holder) return 'the holder of a lease, or a transport that gives up first';
   return scaledFrom === undefined ? undefined : 'a model that is scaled to another interval';
 }
 

@@ -40,5 +40,7 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
   }
   // Celery is skipped, because its heartbeat timeout is limited by the value that RabbitMQ offers.
   if (name === 'celery') return;
+  // No value outlasts gRPC's keepalive.
+  if (name === 'cockroachdb:rpc') return expect(found).toEqual([]);
   expect(found.length > 0 || explainRejectedLongTimeout(system, today, recording) !== undefined).toBe(true);
 });

@@ -29,6 +29,7 @@ import {
 } from '../../../catalogue/systems/model/define.ts';
 import { predictFigures } from '../../../catalogue/systems/model/figures.ts';
 import { formatSystemSpec } from '../../../catalogue/systems/model/parse-spec.ts';
+import { describeModelVersion } from '../../../catalogue/systems/model/scope.ts';
 import { chooseRecordingInterval } from '../../../catalogue/systems/model/suggested-values.ts';
 import {
   formatUsingDefaultsNotice,
@@ -185,6 +186,7 @@ function buildBasisNote(result: SystemRecommendationResult, system: System): Rep
           `Heartbeats that were lost in the trace count as late, because ${title} would retransmit them over TCP.`,
         ]
       : []),
+    ...[describeModelVersion(system.version) ?? []].flat(),
     ...(!settingsFile && isDefault ? ['No settings file was given, so this assumes the defaults.'] : []),
     ...(settingsFile ? [describeSettingsSource(result, system)] : []),
   ];

@@ -1,5 +1,6 @@
 /** Describes which values were read from a system's settings file, and which are defaults. */
 
+import { createTextBlock, type ReportBlock } from '../../../../reports/model.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../../base/util/text.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
@@ -9,6 +10,7 @@ import {
   type SettingValues,
   type System,
 } from '../../../catalogue/systems/model/define.ts';
+import { describeModelVersion } from '../../../catalogue/systems/model/scope.ts';
 import { formatSettingValue } from '../../../catalogue/systems/settings/value.ts';
 import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 
@@ -130,4 +132,9 @@ function describeOtherSetting(system: System, today: SettingValues): string[] {
       ? besides
       : besides.replace(named, `${named} (${formatDurationCoarse(today[named]!)})`),
   ];
+}
+
+export function buildModelVersionNote({ version }: System): ReportBlock[] {
+  const text = describeModelVersion(version);
+  return text === undefined ? [] : [createTextBlock(text, 'aside')];
 }
