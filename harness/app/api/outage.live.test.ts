@@ -179,7 +179,7 @@ test('a running measurement keeps others out of its folder, and a killed one doe
   await first;
   const { result } = await measure({ write, folder });
   expect(result.settings[0]!.tries).toHaveLength(1);
-  expect(readdirSync(folder).sort()).toEqual([TRIES_FILE, WRITES_JOURNAL_FILE]);
+  expect(readdirSync(folder).sort()).toEqual(['outage.running', TRIES_FILE, WRITES_JOURNAL_FILE].sort());
 });
 
 test('two measurements that start at the same time get folders of their own', async () => {

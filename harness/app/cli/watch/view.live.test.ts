@@ -15,7 +15,7 @@ inTerminal('ends when its terminal is closed, says so, and frees its folder', as
   const children = await listDescendantProcesses(run.pid!);
   run.kill('SIGKILL');
   expect(await findSurvivingProcesses(children)).toEqual([]);
-  expect(readdirSync(join(cwd, 'rec'))).toEqual(['events.jsonl']);
+  expect(readdirSync(join(cwd, 'rec')).sort()).toEqual(['events.jsonl', 'watch.running']);
   expect(readWatchEvents(join(cwd, 'rec')).at(-1)!.text).toContain('terminal');
 });
 

@@ -15,7 +15,7 @@ test('a directory is reserved until it is released', () => {
   expect(() => reserveOutageDirectory(folder)).toThrow(expect.objectContaining({ code: 'file-exists' }));
   release();
   reserveOutageDirectory(folder)();
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(folder)).toEqual(['outage.running']);
 });
 
 test.each(['', 'below'])('a file in place of the directory is an error: %j', (below) => {
