@@ -178,3 +178,12 @@ test('the time to recover is shown if one heartbeat does not restore trust', asy
   expect(text).toContain('recovery, worst 10 s * 30 s');
   expect((await tune('-d missed:3 --interval 10s')).text).not.toContain('recovery');
 });
+
+test('a prober that sleeps after a timeout detects later, but survives no more lost probes', async () => {
+  const onSchedule = 'missed:3,mode=ping,grace=5s,answerTimeout=5s,rise=2';
+  const { json } = await tune(`-d ${onSchedule} ${onSchedule},replyWait=100% --interval 5s --round-trip`);
+  const [fixed, sleeping] = json.settings;
+  expect(fixed).toMatchObject({ detection: { worst: 20_000 }, pause: 15_000, losses: 2 });
+  expect(sleeping).toMatchObject({ detection: { worst: 30_000 }, pause: 25_000, losses: 2 });
+  expect(sleeping.falsePositives[1].perDay / fixed.falsePositives[1].perDay).toBeCloseTo(1, 1);
+});

@@ -27,8 +27,8 @@ export function describeScope(name: string, { crash, writtenPath, version }: Sys
   const direction =
     crash?.watcher &&
     `${crash.who.replace(/^./, (first) => first.toUpperCase())} is watched by ${crash.watcher}.`;
-  const evidence = builtIn && `It was held to ${EVIDENCE[findEvidence(builtIn)]}.`;
-  return [direction, describeModelVersion(version), evidence].filter(Boolean).join(' ') || undefined;
+  const evidence = builtIn && `The model was held to ${EVIDENCE[findEvidence(builtIn)]}.`;
+  return [direction, evidence, describeModelVersion(version)].filter(Boolean).join(' ') || undefined;
 }
 
 /** Names the version of each built-in model among detector specs, such as `system:akka:threshold=10`. */

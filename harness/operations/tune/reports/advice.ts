@@ -157,6 +157,7 @@ function buildBasisNote(result: SystemRecommendationResult, system: System): Rep
     result;
   const peers =
     observedTime > 1.5 * length ? ` (${formatDurationCoarse(observedTime)} summed over all peers)` : '';
+  const version = describeModelVersion(system.version);
   const defaults = getDefaultSettingValues(system);
   const isDefault = Object.entries(today).every(([name, value]) => value === defaults[name]);
   const lines = [
@@ -186,9 +187,9 @@ function buildBasisNote(result: SystemRecommendationResult, system: System): Rep
           `Heartbeats that were lost in the trace count as late, because ${title} would retransmit them over TCP.`,
         ]
       : []),
-    ...[describeModelVersion(system.version) ?? []].flat(),
     ...(!settingsFile && isDefault ? ['No settings file was given, so this assumes the defaults.'] : []),
     ...(settingsFile ? [describeSettingsSource(result, system)] : []),
+    ...(version === undefined ? [] : [version]),
   ];
   return lines.length > 0 ? [createTextBlock(lines.join(' '), 'aside')] : [];
 }
