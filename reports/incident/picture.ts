@@ -107,7 +107,8 @@ export function renderAsciiTimeline(incident: Incident, formatTime: (at: Ms) => 
     if (next !== null)
       put(next > longest ? TIMELINE_COLUMNS - 1 : toColumn(next), next > longest ? '>' : 'o');
     for (const sign of cells) used.add(sign);
-    return `${formatTime(at).padStart(11)}${seconds(next).padStart(10)}${seconds(deadline).padStart(10)}   ${cells.join('').trimEnd()}`;
+    const timeout = deadline === null && incident.hasUnknownDeadlines ? '' : seconds(deadline);
+    return `${formatTime(at).padStart(11)}${seconds(next).padStart(10)}${timeout.padStart(10)}   ${cells.join('').trimEnd()}`;
   });
   const legend = [
     ['o', 'next heartbeat'],

@@ -25,6 +25,8 @@ export interface Incident {
   readonly persistence?: { readonly from: Ms; readonly until: Ms; readonly heartbeats: number | null };
   /** The heartbeats before the gap, in order. Empty if a protocol formed the opinion by itself. */
   readonly heartbeats: readonly IncidentHeartbeat[];
+  /** Set for an observer. A `deadline` of null is then one that did not pass, and is unknown. */
+  readonly hasUnknownDeadlines?: true;
 }
 
 /**

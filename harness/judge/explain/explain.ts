@@ -269,7 +269,7 @@ export function explainEvent(
   const incident = toClockTime(buildEventIncident(event, interval, setting.memory), event.story);
   const { settings } = setting;
   const alternatives =
-    event.story.isImplied || event.kind === 'close call'
+    event.story.isImplied || event.story.hasUnknownDeadlines || event.kind === 'close call'
       ? []
       : [...selectAlternatives(event, settings), ...setting.against(incident.cause)];
   const searches = alternatives.map((alternative) => new EventSearch(alternative, undefined, interval));

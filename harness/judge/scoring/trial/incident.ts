@@ -33,6 +33,8 @@ export interface PeerIncarnationHistory extends IncarnationHeartbeats {
    * heartbeat arrived, or if a protocol such as SWIM does not report what it received.
    */
   readonly isImplied?: true;
+  /** Set for an observer, of which only the deadlines that passed are known. */
+  readonly hasUnknownDeadlines?: true;
   /**
    * The pattern's own heartbeat interval, if it overrides the scenario's. Sequence numbers still count the
    * scenario's intervals.
@@ -124,6 +126,7 @@ export function buildIncident(
       (kind === 'slow detection' ? findLearnedGap(life, deadlines, row, memory) : undefined) ??
       findGapCause(life, row, allowed ?? Number.POSITIVE_INFINITY, interval),
     heartbeats,
+    ...(life.hasUnknownDeadlines && { hasUnknownDeadlines: true }),
   };
 }
 
@@ -211,7 +214,7 @@ function describeHeartbeat(
   const met = findOverlappingDisruptions(
     life,
     from,
-    Math.max(until, Math.min(deadlines[row]!, life.until)),
+    life.hasUnknownDeadlines ? until : Math.max(until, Math.min(deadlines[row]!, life.until)),
   ).map((disruption) => ({
     ...disruption,
     from: roundToMicroseconds(disruption.from - from),

@@ -1,5 +1,6 @@
 /** Builds the history of each peer in a trial, one incarnation at a time, for explaining incidents. */
 
+import { repeatOpinions } from './recorded-deadlines.ts';
 import type { Detector } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { getPatternIntervalOverride } from '../../../base/pattern-interval.ts';
@@ -114,7 +115,9 @@ export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair)
         ...(hasCrashed && { ending: 'gone' }),
         time: (at) => plan.trialIndex * plan.end + at,
         isScored: (from) => observedTime.some((span) => span.from < from && from < span.until),
-        adapt: buildLinkClocks(clocks, link, plan.scenario.heartbeat),
+        ...(plan.pattern?.kind === 'observer'
+          ? { hasUnknownDeadlines: true, adapt: () => repeatOpinions(observation.opinions[0]!, life.at) }
+          : { adapt: buildLinkClocks(clocks, link, plan.scenario.heartbeat) }),
       };
     },
   );
