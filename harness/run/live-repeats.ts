@@ -7,12 +7,12 @@ import type { Ms } from '../base/model/cluster.ts';
 import { silentProgress } from '../base/progress.ts';
 import { asFlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/conclusions/findings.ts';
-import { scoreRun } from '../judge/scoring/score.ts';
 import { acceptNoCause, concludeRun } from './conclude.ts';
 import { prepareToxiproxy } from './prepare.ts';
 import type { RunRequest } from './request.ts';
 import { filterScenariosByCluster } from './request.ts';
 import { runScenarios, type ScoreCache } from './run-scenarios.ts';
+import { scoreRun } from './score-run.ts';
 
 /** Splits a request into the scenarios that decide the result (`primary`) and their live repeats. */
 export function splitLiveRepeats(request: RunRequest): { primary: RunRequest; liveRepeats: RunRequest } {

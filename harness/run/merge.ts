@@ -16,7 +16,7 @@ import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { createEarlyStopCheck } from '../judge/scoring/checks/early-stop.ts';
 import { concludeWithTwin } from '../judge/scoring/checks/twin.ts';
 import { requestCurvesIfNeeded } from '../judge/scoring/curves/request.ts';
-import { ScenarioScorer, scoreRun } from '../judge/scoring/score.ts';
+import { ScenarioScorer } from '../judge/scoring/score.ts';
 import {
   addSkippedScenario,
   createRunFolder,
@@ -30,6 +30,7 @@ import { ScenarioTraceReader, ScenarioTraceWriter, scenarioTracePath } from '../
 import type { RecordedTrial } from '../trace/trace.ts';
 import { buildResult } from './build-result.ts';
 import { mergeShrunkFailures } from './chaos/shrunk.ts';
+import { simulateWithOldObservers } from './cluster/simulated/simulate.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
 import type { KnownCauseJudge } from './conclude.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
@@ -40,6 +41,7 @@ import { measureOverhead } from './measure-overhead.ts';
 import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
 import type { RunOutcome } from './request.ts';
 import { formatIntervals } from './scenario/interval-option.ts';
+import { scoreRun } from './score-run.ts';
 import { findSkippedRows, isSkippedByAll, omitSkippedRows } from './skipped-rows.ts';
 
 interface MergeRequest {
@@ -276,7 +278,9 @@ async function joinTraces(
   const open = traces.map((path) => new ScenarioTraceReader(path));
   const { engine } = open[0]!.run;
   const recorder = ScenarioTraceWriter.create(run, planned, engine);
-  const scorer = await ScenarioScorer.create(omitSkippedRows(planned, manifest.skippedRows ?? []));
+  const scorer = await ScenarioScorer.create(omitSkippedRows(planned, manifest.skippedRows ?? []), {
+    simulateOld: simulateWithOldObservers,
+  });
   let earlyStop: EarlyStop | undefined;
   const checkEarlyStop = createEarlyStopCheck(planned, scorer, (decision) => {
     earlyStop = decision;

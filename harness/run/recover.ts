@@ -27,6 +27,7 @@ import {
 } from '../trace/run-folder.ts';
 import { ScenarioTraceReader, scenarioTracePath, traceExists } from '../trace/run-traces.ts';
 import { buildResult } from './build-result.ts';
+import { simulateWithOldObservers } from './cluster/simulated/simulate.ts';
 import { FailureInquiry } from './failures/inquiry.ts';
 import { listKnownCauses } from './known-failures.ts';
 import { omitSkippedRows } from './skipped-rows.ts';
@@ -128,7 +129,7 @@ async function scoreRecorded(
   }
   const path = scenarioTracePath(folder, planned.id);
   const openTrials = (): ScenarioTraceReader => new ScenarioTraceReader(path, running);
-  const scored = await scoreScenario(planned, openTrials, undefined, () => {
+  const scored = await scoreScenario(planned, openTrials, { simulateOld: simulateWithOldObservers }, () => {
     assertHeapAvailable();
     // Yield to the event loop, so that the progress display stays alive.
     return turn();

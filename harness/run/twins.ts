@@ -16,10 +16,10 @@ import { formatDurationSpaced } from '../base/util/format-time.ts';
 import { MINUTE } from '../base/util/units.ts';
 import { withReplanning } from '../judge/candidates/observers/replan.ts';
 import type { TwinOutcome } from '../judge/scoring/checks/twin.ts';
-import { loadOrScoreScenario } from '../judge/scoring/score.ts';
 import { measureHeartbeatTime } from './fit/slow-detectors.ts';
 import type { RunRequest } from './request.ts';
 import { runScenarios, type ScoreCache } from './run-scenarios.ts';
+import { loadOrScoreScenario } from './score-run.ts';
 import { applyAutomaticTrialCounts } from './trial-counts.ts';
 
 /** The automatic length bounds a twin by its heartbeats. This limit is only for a very slow detector. */

@@ -274,7 +274,7 @@ function renderExplanationBody(explanation: Explanation): string[] {
   const calm = describeNoIncident(explanation);
   if (!incident && nothing) return [...renderNothingFound(explanation), ...renderDamageNotes(explanation)];
   if (!incident) {
-    const few = 'There are too few heartbeats to show a closest call.';
+    const few = 'There is no close call to show.';
     const text = basis.heartbeats === 0 ? 'The trace has no heartbeats.' : `${calm} ${few}`;
     return [...wrapText(text, WIDTH), ...renderDamageNotes(explanation)];
   }

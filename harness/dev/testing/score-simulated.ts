@@ -3,6 +3,7 @@
 import type { ScenarioResult } from '../../base/result.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
 import { SIMULATED_CAPABILITIES } from '../../run/cluster/capabilities.ts';
+import { simulateWithOldObservers } from '../../run/cluster/simulated/simulate.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
 import type { ScenarioOverrides } from '../../run/scenario/overrides.ts';
@@ -22,9 +23,13 @@ export async function scoreSimulatedScenario(
   };
   const trials: RecordedTrial[] = [];
   for (const index of planned.trials) trials.push(await simulateTestTrial(planned.planOf(index)));
-  const scored = await scoreScenario(planned, () => ({
-    run: { engine: SIMULATOR_ENGINE_INFO },
-    trials: () => trials,
-  }));
+  const scored = await scoreScenario(
+    planned,
+    () => ({
+      run: { engine: SIMULATOR_ENGINE_INFO },
+      trials: () => trials,
+    }),
+    { simulateOld: simulateWithOldObservers },
+  );
   return scored!.result;
 }

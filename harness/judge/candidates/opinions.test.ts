@@ -40,9 +40,9 @@ test('scores opinions from any source, by the state that counts', async () => {
   const scored = async (counts: OpinionSource['counts']) => {
     const candidates = [{ label: 'invented', detector: 'fixed', params: { timeout: 100 } }];
     const scenario = buildTestPlannedScenario(plans, candidates);
-    const { result } = (await scoreScenario(scenario, () => createInMemoryTrialSource(trials), [
-      invented(counts),
-    ]))!;
+    const { result } = (await scoreScenario(scenario, () => createInMemoryTrialSource(trials), {
+      sources: [invented(counts)],
+    }))!;
     expect([result.invalid, result.rows.length]).toEqual([[], 1]);
     return result.rows[0]!;
   };

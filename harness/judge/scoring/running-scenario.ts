@@ -20,7 +20,7 @@ import { createEarlyStopCheck } from './checks/early-stop.ts';
 import { buildTrialAggregationPlan, createScoringFollowUp } from './follow-up.ts';
 import { extractTrialFailovers, hasFailedToFailOver } from './programs/failovers.ts';
 import { saveScenarioScore, unpackTrialScore } from './saved.ts';
-import { ScenarioScorer } from './score.ts';
+import { ScenarioScorer, type ScoringOptions } from './score.ts';
 
 /**
  * Records and scores the trials of a scenario while it runs. Simulated trials are scored immediately. Live
@@ -50,8 +50,9 @@ export class RunningScenario {
     planned: PlannedScenario,
     folder: string,
     onEarlyStop: ((earlyStop: EarlyStop) => void) | undefined,
+    options?: ScoringOptions,
   ): Promise<RunningScenario> {
-    return new RunningScenario(planned, folder, await ScenarioScorer.create(planned), onEarlyStop);
+    return new RunningScenario(planned, folder, await ScenarioScorer.create(planned, options), onEarlyStop);
   }
 
   private constructor(

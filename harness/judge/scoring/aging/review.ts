@@ -6,7 +6,6 @@
  */
 
 import { collectDeadlines, type Detector, type DetectorDefinition } from '../../../base/detector.ts';
-import type { Candidate } from '../../../base/model/candidate.ts';
 import type { ScenarioChecks } from '../../../base/model/checks.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
@@ -14,7 +13,6 @@ import { lowerBound } from '../../../base/stats/arrays.ts';
 import { GOLDEN_RATIO_CONJUGATE } from '../../../base/stats/random.ts';
 import { UNREAD } from '../../../base/upcoming-heartbeats.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
-import type { RecordedTrial } from '../../../trace/trace.ts';
 import { dropStaleHeartbeats, splitByIncarnation } from '../../candidates/fresh.ts';
 import { isExternalProgram } from '../../candidates/kinds.ts';
 import { createLinkDetectorFactory } from '../../candidates/opinions.ts';
@@ -25,9 +23,15 @@ import { isCandidateInTrial } from '../trial.ts';
 import { isDetectorError, OldAgeFailure, probeOldAge, requireNumbers } from './breakage.ts';
 import { SteadyHeartbeats } from './heartbeats.ts';
 import { OldDetector } from './old-detector.ts';
+import {
+  type AgedSubject,
+  type Aging,
+  type Direction,
+  MIN_TIMEOUT_CHANGE,
+  OLD_AGE_HEARTBEATS,
+  type TimeoutChange,
+} from './subject.ts';
 
-/** The age at which checks must still hold: over a day at 1 s. A judgement call. */
-const OLD_AGE_HEARTBEATS = 100_000;
 /** The old detectors that screen for a change, and that replay trials. A program is far slower to age. */
 const OLD_DETECTORS = {
   inProcess: { screening: 3, replaying: 12 },
@@ -35,25 +39,6 @@ const OLD_DETECTORS = {
 };
 const SCREENED_TIMEOUTS_PER_LINK = 128;
 const SCREENED_QUANTILES = [0.05, 0.5, 0.95];
-/** A smaller change of the timeout is not judged. A judgement call. */
-const MIN_TIMEOUT_CHANGE = 0.02;
-
-/** Scores trials with the detectors of `definition`, and judges the checks on those so far. */
-export interface AgedTrialJudge {
-  add(trial: RecordedTrial): void;
-  listChecks(): CheckResult[];
-}
-
-export interface AgedSubject {
-  readonly candidate: Candidate;
-  readonly definition: DetectorDefinition;
-  readonly checks: ScenarioChecks;
-  readonly interval: Ms;
-  readTrials(): Iterable<RecordedTrial>;
-  createJudge(definition: DetectorDefinition): Promise<AgedTrialJudge>;
-}
-
-type Direction = 'longer' | 'shorter';
 
 /** The metrics that get worse if the timeout changes in a direction. */
 const THREATENED_METRICS: Readonly<Record<Direction, readonly string[]>> = {
@@ -71,29 +56,26 @@ const THREATENED_METRICS: Readonly<Record<Direction, readonly string[]>> = {
   ],
 };
 
-interface TimeoutChange {
-  readonly young: Ms;
-  readonly old: Ms;
-}
-
 /**
  * Returns the checks, with the verdict of an old detector wherever its age breaks a limit. Throws an
  * `OldAgeFailure` if the old detector does not work at all.
+ * @param ofObserver how to age the subject, if it is an observer
  */
 export async function judgeAtOldAge(
   young: readonly CheckResult[],
   subject: AgedSubject,
+  ofObserver?: Aging,
 ): Promise<CheckResult[]> {
   const { candidate, definition, checks, interval } = subject;
   const threats = young.map((check) => findThreat(check, checks));
   const isBuiltInConstant = candidate.file === undefined && candidate.constantTimeout !== undefined;
   if (isBuiltInConstant) return [...young];
-  if (threats.every((threat) => threat === undefined)) {
+  if (!ofObserver && threats.every((threat) => threat === undefined)) {
     if (candidate.file !== undefined) probeOldAge(definition, candidate.params, interval, OLD_AGE_HEARTBEATS);
     return [...young];
   }
-  const aging = new Aging(subject);
-  const changes = aging.screen();
+  const aging = ofObserver ?? new ReplayAging(subject);
+  const changes = await aging.screen();
   const directions = new Set(threats.filter((threat) => threat !== undefined && changes.has(threat)));
   if (directions.size === 0) return [...young];
   const judged = await aging.replayTrials(directions.has('shorter'));
@@ -102,7 +84,8 @@ export async function judgeAtOldAge(
     const change = direction && changes.get(direction);
     const old = change && judged[direction].find((other) => isSameCheck(other, check));
     if (!old || !isBrokenByAge(check, old, checks)) return check;
-    const age = `after ${aging.describeAge()} under this scenario’s lasting faults`;
+    const heartbeats = `${aging.age.toLocaleString('en-US')} heartbeats (${formatDurationSpaced(aging.age * interval)})`;
+    const age = `after ${heartbeats} under this scenario’s lasting faults`;
     const timeouts = `${formatTimeout(change.old)} instead of ${formatTimeout(change.young)}`;
     return {
       ...old,
@@ -144,7 +127,7 @@ function formatTimeout(timeout: Ms): string {
   return Number.isFinite(timeout) ? formatDurationSpaced(Math.max(0, timeout)) : 'infinite';
 }
 
-class Aging {
+class ReplayAging implements Aging {
   readonly #subject: AgedSubject;
   readonly age: number;
   readonly #counts: (typeof OLD_DETECTORS)['inProcess'];
@@ -158,10 +141,6 @@ class Aging {
     this.age = Math.min(OLD_AGE_HEARTBEATS, 2 * (memory + HEARTBEATS_UNTIL_SETTLED));
     this.#counts = OLD_DETECTORS[isExternalProgram(candidate.file) ? 'external' : 'inProcess'];
     this.#steady = new SteadyHeartbeats(subject.readTrials(), candidate, this.#counts.screening * this.age);
-  }
-
-  describeAge(): string {
-    return `${this.age.toLocaleString('en-US')} heartbeats (${formatDurationSpaced(this.age * this.#subject.interval)})`;
   }
 
   /** Compares the timeouts of new and old detectors on the first links, and returns the largest changes. */

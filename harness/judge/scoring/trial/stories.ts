@@ -1,6 +1,5 @@
 /** Builds the history of each peer in a trial, one incarnation at a time, for explaining incidents. */
 
-import { repeatOpinions } from './recorded-deadlines.ts';
 import type { Detector } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { getPatternIntervalOverride } from '../../../base/pattern-interval.ts';
@@ -15,6 +14,7 @@ import { type FreshHeartbeats, splitByIncarnation } from '../../candidates/fresh
 import type { PeerIncarnationHistory } from './incident.ts';
 import { computeObservedTime } from './observation.ts';
 import { buildPairScoringInput, type ObserverPeerPair } from './pairs.ts';
+import { repeatOpinions } from './recorded-deadlines.ts';
 import { getActualScoredSpans } from './truth.ts';
 
 /**
