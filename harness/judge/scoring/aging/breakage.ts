@@ -27,25 +27,25 @@ export function requireNumbers(deadlines: Float64Array): Float64Array {
   return deadlines;
 }
 
-/** Throws an `OldAgeFailure` if a detector does not get through `age` punctual heartbeats. */
+/** Whether a configuration is known to work at an age. Aging is slow, so that is found out once. */
+export const getAgeRecord = cacheDetectorProbe((): { works: boolean } => ({ works: false }));
+
+/** Throws an `OldAgeFailure` if a detector does not get through `count` punctual heartbeats. */
 export function probeOldAge(
   definition: DetectorDefinition,
   params: Candidate['params'],
   interval: Ms,
-  age: number,
+  count: number,
 ): void {
-  const failure = findFailure(definition, params, interval, age);
-  if (failure) throw failure;
-}
-
-const findFailure = cacheDetectorProbe((definition, params, interval, count) => {
+  const record = getAgeRecord(definition, params, interval, count);
+  if (record.works) return;
   const arrivalOf = (seq: number): Ms => seq * interval;
   const horizonOf = (seq: number): Ms => (seq === count - 1 ? Number.POSITIVE_INFINITY : UNREAD);
   try {
     const detector = definition.create(params, { interval });
     requireNumbers(collectProbeTimeouts(detector, { count, interval, arrivalOf, horizonOf }));
-    return undefined;
   } catch (error) {
-    return isDetectorError(error) ? new OldAgeFailure(error, count) : undefined;
+    if (isDetectorError(error)) throw new OldAgeFailure(error, count);
   }
-});
+  record.works = true;
+}

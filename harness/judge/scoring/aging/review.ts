@@ -20,7 +20,7 @@ import type { IncarnationHeartbeats } from '../../candidates/replay.ts';
 import { meetsLimit } from '../checks/verdict.ts';
 import { HEARTBEATS_UNTIL_SETTLED } from '../trial/settling.ts';
 import { isCandidateInTrial } from '../trial.ts';
-import { isDetectorError, OldAgeFailure, probeOldAge, requireNumbers } from './breakage.ts';
+import { getAgeRecord, isDetectorError, OldAgeFailure, probeOldAge, requireNumbers } from './breakage.ts';
 import { SteadyHeartbeats } from './heartbeats.ts';
 import { OldDetector } from './old-detector.ts';
 import {
@@ -164,6 +164,7 @@ class ReplayAging implements Aging {
         );
       const young = sample(definition);
       const old = sample(aged);
+      getAgeRecord(definition, candidate.params, this.#subject.interval, this.age).works = true;
       for (const quantile of SCREENED_QUANTILES) {
         const rank = Math.floor(quantile * young.length);
         noteChange(changes, { young: young[rank]!, old: old[rank]! });
