@@ -31,6 +31,9 @@ export const SCENARIO_ADAPTATIONS = {
   'retry-limit': 'A simulated last phase without expectations ends after 500 attempts to connect.',
   'each-follower': 'A phase that strikes `follower` is repeated for each one.',
   settling: 'A cluster gets an unscored last phase, in which its suspicions must end.',
+  'one-day': 'A detector’s last phase ends when the trial has lasted a day, which is the limit.',
+  'undamped-calm':
+    'The last phase lasts at most a million intervals, and only 20 if no detector is seen to damp flaps.',
   'three-trials': 'Simulated programs get at least three trials by default, which may be identical.',
 } as const;
 

@@ -15,8 +15,9 @@ test('the suite ci probes a program once, not for each scenario', async () => {
   const cwd = createProgramFolder(TIMEOUT, FIXED);
   const args = ['run', '--suite', 'ci', '--simulate', '-d', './mine', ...SINGLE_JOB_FLAGS];
   expect((await flatline([...args, ...JSON_REPORTER_ONLY_FLAGS], { cwd })).exitCode).toBe(0);
-  // Three scenarios expect a suspicion, for which one detector is aged.
-  expect(countHeartbeats(cwd) - 3 * 100_000).toSatisfy((count) => count > 0 && count < 4000);
+  // Three scenarios expect a suspicion, for which one detector is aged. The rare losses take three
+  // passes of 12,000 heartbeats, with their probe.
+  expect(countHeartbeats(cwd) - 3 * 100_000 - 3 * 12_000).toSatisfy((count) => count > 0 && count < 5000);
 });
 
 test.each([

@@ -53,7 +53,7 @@ test.each([
     './prod.yaml -d fixed:3.5s --simulate',
     /PASS {2}2 checks\nBy calculation, .* [\d.]+% loss and outages of 2/,
   ],
-  ['--suite ci -d fixed:3s --interval 1s --simulate', /\nPASS {2}10 checks$/],
+  ['--suite ci -d fixed:3s --interval 1s --simulate', /\nPASS {2}14 checks$/],
 ])('the passing gate %s', async (command, ending) => {
   const { exitCode, stdout, lines } = await run(command);
   expect(exitCode).toBe(0);

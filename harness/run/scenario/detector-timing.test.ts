@@ -56,7 +56,7 @@ test('a detector with a margin fails for one false positive, and for a suspicion
   const twitchy = defineDetector({ name: 'twitchy', create: () => ({ heartbeat }) });
   const [ofUnforgiving, ofTwitchy] = await listViolations([unforgiving, twitchy], 1000);
   expect(ofUnforgiving).toContain('ci-partition');
-  expect(ofTwitchy).toEqual(['ci-calm']);
+  expect(ofTwitchy).toEqual(['ci-calm', 'ci-rare-losses']);
 });
 
 test('each detector has its own deadline, and a misfit is explained', async () => {
@@ -98,4 +98,55 @@ test('a timeout that grows with uptime fails', async () => {
     create: () => ({ heartbeat: (at, seq) => at + 3000 + seq }),
   });
   expect(await listViolations([growing], 1000)).toEqual([['ci-crash', 'ci-partition']]);
+});
+
+/** Suspects after 3.5 intervals of silence. `isTrusted` gets the lost heartbeats before each one that arrives. */
+function defineByLosses(name, createPolicy) {
+  const create = (_, { interval }) => {
+    const isTrusted = createPolicy();
+    let next = 0;
+    return {
+      heartbeat(at, seq) {
+        const lost = seq - next;
+        next = seq + 1;
+        return isTrusted(lost, seq) ? at + 3.5 * interval : at;
+      },
+    };
+  };
+  return defineDetector({ name, create });
+}
+
+/** Only a long outage ends a suspicion. */
+function createStuckStage() {
+  let isStuck = false;
+  return (lost) => {
+    if (lost >= 3) isStuck = lost < 8;
+    return !isStuck;
+  };
+}
+
+/** From the fourth outage on, suppresses the peer for this many heartbeats. */
+const dampFor = (heartbeats) => () => {
+  let outages = 0;
+  let until = 0;
+  return (lost, seq) => {
+    if (lost >= 3 && ++outages >= 4) until = seq + heartbeats;
+    return seq >= until;
+  };
+};
+
+/** Suspects at the fifth single loss within this many intervals. */
+const countLossesWithin = (window) => () => {
+  const losses = [];
+  return (lost, seq) => lost !== 1 || losses.push(seq) < 5 || seq - losses.at(-5) > window;
+};
+
+test.each([
+  ['a suspicion that only a long outage ends', createStuckStage, ['ci-flaps']],
+  ['damping that ends within a day', dampFor(80_000), []],
+  ['damping that outlasts a day', dampFor(90_000), ['ci-flaps']],
+  ['a window of five losses in 100 intervals', countLossesWithin(100), []],
+  ['losses that add up for ever', countLossesWithin(Infinity), ['ci-rare-losses']],
+])('%s', async (_, createPolicy, failed) => {
+  expect(await listViolations([defineByLosses('mine', createPolicy)], 1000)).toEqual([failed]);
 });
