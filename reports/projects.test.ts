@@ -34,7 +34,7 @@ test('every report distinguishes the same scenario in two projects or with two s
     verbose: true,
   });
   expect(files['stdout']).toMatch(/^v › crash, seed 7$/m);
-  expect(files['stdout']).toMatch(/network +toxiproxy[\s\S]*network +simulated/);
+  expect(files['stdout']).toMatch(/network +toxiproxy [\d.]+; simulated/);
   expect(files['stdout']).toMatch(/merged from 1 run\n[\s\S]*Test CPU[\s\S]*Other CPU/);
   expect(files['summary.md']).toContain('<summary>v › crash, seed 7</summary>');
   expect(files['metrics.csv']).toMatch(/,simulated,models of links,v,crash,/);

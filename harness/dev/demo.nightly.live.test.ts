@@ -36,7 +36,7 @@ test('the demo repeats its settings live, and the first example runs', OPTIONS, 
   });
   expect(existsSync(join(clone, '.flatline/latest/report.html'))).toBe(true);
   const page = readFileSync(join(clone, '.flatline/latest/report.html'), 'utf8');
-  const verdicts = [...page.matchAll(/<title>([^<]*)\. Ruled out ([^<]*)<\/title>/g)];
+  const verdicts = [...page.matchAll(/<title>([^<]*)(?:\n|&#xA;)Ruled out ([^<]*)<\/title>/g)];
   expect(verdicts.length).toBeGreaterThan(10);
   for (const [, figures, verdict] of verdicts) {
     // The only figure on the worst links is the bound that decided, and it is not under the budget of 1.

@@ -76,7 +76,6 @@ test('a tie gives the price of each winner', () => {
   const { text, caveats } = describeFindings(run)[0]!;
   expect(text).toContain(`${TIE}, which tie`);
   expect(caveats).toMatch(/fixed 1s is .* a max 10% longer\. fixed 2s is .* a max 47% longer\./);
-  const price = renderPrice(createRunPage(run).own.groups[0]).text.replace(/<[^>]+>/g, '');
-  expect(price).toContain('price offixed 1s / fixed 2s vs fixed 3s');
-  expect(price).toContain('mean detection0.18 s / 0.18 s vs 0.29 s');
+  const price = renderPrice(createRunPage(run).own.groups[0]).text.replace(/(<[^>]+>)+/g, '|');
+  expect(price).toMatch(/\|fixed 1s\|0\.18 s\|.*\|fixed 2s\|0\.18 s\|.*\|fixed 3s\|0\.29 s\|/s);
 });

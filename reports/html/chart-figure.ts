@@ -17,15 +17,12 @@ const VARIANT_WIDTHS = { full: 1120, main: 680, phone: 350 } as const;
 
 type Variant = keyof typeof VARIANT_WIDTHS;
 
-/**
- * The main chart's height in pixels. With the headline, the price and eight rows, it fits a screen 900 pixels
- * high.
- */
-const MAIN_HEIGHT = 312;
+/** The main chart's height in pixels. With the headline and the price, it fits a screen 900 pixels high. */
+const MAIN_HEIGHT = 460;
 /** The height of a chart with a single point. */
 const SHORT_HEIGHT = 200;
 /** The height of a chart that needs room for the labels of many detectors. */
-const TALL_HEIGHT = 440;
+const TALL_HEIGHT = 540;
 const MAX_CURVES_AT_USUAL_HEIGHT = 8;
 
 export const RATE_MARGINS: PlotMargins = { left: 38, right: 10, top: 6, bottom: 22 };

@@ -97,14 +97,38 @@ describeInChromium((openPage) => {
     expect(await page.locator('.chart-row text:visible').allTextContents()).toContain('fixed 300ms: 0.25 s');
   });
 
-  test('fits a headline of one line, the chart, eight rows and the notes on the first screen', async () => {
+  test('fits a headline of one line, the price and a tall chart on the first screen', async () => {
     const rows = Array.from({ length: 8 }, (_, i) => ({ times: [1000 * (i + 1)] }));
     const { page } = await open(buildTimeoutRun(...rows));
     await page.setViewportSize({ width: 1200, height: 900 });
-    expect((await page.locator('h1:visible').boundingBox()).height).toBeLessThan(40);
+    expect((await page.locator('h1:visible').boundingBox()).height).toBeLessThan(60);
     expect(await page.locator('.charts ~ .ranking tbody tr:visible').count()).toBe(8);
-    const notes = await page.locator('.notes:visible').boundingBox();
-    expect(notes.y + notes.height).toBeLessThanOrEqual(900);
+    const chart = await page.locator('.alone .chart:visible').boundingBox();
+    expect(chart.height).toBeGreaterThan(440);
+    expect(chart.y + chart.height).toBeLessThanOrEqual(900);
+  });
+
+  test('marks the user’s setting as current only at the user’s interval, and shows it at every other', async () => {
+    const intervals = [50, 100];
+    const scenarios = intervals.map((interval) => ({
+      ...valid.scenarios[0]!,
+      id: `crash.${interval}`,
+      interval,
+      sweep: { intervals, written: 100 },
+      rows: [
+        rowWith(fixed, [210, 290], 0),
+        { ...rowWith(patient, [2900, 3000], 0), detector: 'fixed', hasDefaults: true },
+      ],
+    }));
+    const { page } = await open(withFindings({ ...valid, scenarios }));
+    const listCurrent = (table: string) =>
+      page.locator(`${table} th:visible`, { hasText: '(current)' }).allInnerTexts();
+    await page.getByRole('radio', { name: '50 ms' }).check();
+    expect(await listCurrent('.ranking')).toEqual([]);
+    expect(await listCurrent('.price')).toEqual([expect.stringContaining('3s, every 100 ms (current)')]);
+    await page.getByRole('radio', { name: '100 ms' }).check();
+    expect(await listCurrent('.ranking')).toHaveLength(1);
+    expect(await listCurrent('.price')).toHaveLength(1);
   });
 
   test('closes the table of contents on Escape, and when the focus leaves it', async () => {

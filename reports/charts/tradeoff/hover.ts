@@ -51,7 +51,7 @@ export function buildHoverTargets(
         at: dropNearCorners(path),
         id: '',
         curve: name,
-        description: verdict === undefined ? description : `${description}. ${verdict}`,
+        description: verdict === undefined ? description : `${description}\n${verdict}`,
       }),
     ),
   );

@@ -116,7 +116,7 @@ function buildVertex(
   return {
     x: mean / 1000,
     y: convertHourlyEstimate(perHour, rateUnit),
-    description: `${label}=${settings}: ${times.join(' to ')}, ${rate}`,
+    description: `${label}=${settings}: mean detection ${times.join(' to ')}; false positives ${rate}`,
   };
 }
 

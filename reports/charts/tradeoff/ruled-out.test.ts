@@ -58,7 +58,7 @@ test('the tooltips of a fitted curve say “ruled out” only left of the fitted
   const { x } = marks.find(({ role }) => role === 'point').at[0];
   const ends = marks
     .filter(({ description }) =>
-      description?.endsWith('Ruled out by the separate tuning trials: beside a cliff'),
+      description?.includes('Ruled out by the separate tuning trials: beside a cliff'),
     )
     .map(({ at }) => at.at(-1).x);
   expect(Math.max(...ends)).toBeGreaterThan(x - 50);

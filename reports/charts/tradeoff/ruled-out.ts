@@ -15,7 +15,7 @@ import { findCurveName } from './lines.ts';
 import type { FalsePositiveBudgetView, RuledOutPart } from './model.ts';
 
 const REASONS: Readonly<Record<FitConstraint, string>> = {
-  budget: 'too close to the budget to prove it',
+  budget: 'not proven within the budget while tuning',
   'milder networks': 'over the budget on a milder network',
   'group of links': 'over the budget on the worst links',
   cliff: 'beside a cliff',
@@ -48,7 +48,7 @@ function describeVerdict(range: RuledOutRange, group: ScenarioGroup): string {
     range.constraint === 'group of links'
       ? `its worst links had over ${formatRate(resolveFalsePositiveBudget(group))} there`
       : REASONS[range.constraint];
-  return `Ruled out by the separate tuning trials: ${reason}`;
+  return `Ruled out by the separate tuning trials: ${reason}. The figures above are from other trials`;
 }
 
 /** Returns the legend entry of the faded lines, if there are any. Several reasons name their curves. */

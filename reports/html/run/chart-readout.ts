@@ -20,13 +20,18 @@ for (const chart of document.querySelectorAll('.chart:has([data-curve])')) {
     for (const target of shown) target.classList.remove('read');
     for (const target of next) target.classList.add('read');
     shown = next;
-    readout.replaceChildren(...shown.map(({ dataset }) => Object.assign(document.createElement('p'), { textContent: dataset.text })));
+    // the figures of each setting, and then each distinct reason
+    const texts = shown.map(({ dataset }) => dataset.text.split('\\n'));
+    const lines = new Set([...texts.map(([figures]) => figures), ...texts.flatMap((parts) => parts.slice(1))]);
+    readout.replaceChildren(...[...lines].map((textContent) => Object.assign(document.createElement('p'), { textContent })));
     if (shown.length === 0) return;
     const figure = chart.parentNode.getBoundingClientRect();
     const box = shown[0].getBoundingClientRect();
     const fitsAbove = box.top - readout.offsetHeight > 16;
     readout.style.left = Math.max(0, Math.min(box.left - figure.left, figure.width - readout.offsetWidth)) + 'px';
-    readout.style.top = (fitsAbove ? box.top - readout.offsetHeight - 12 : box.bottom + 12) - figure.top + 'px';
+    const beside = fitsAbove ? box.top - readout.offsetHeight - 12 : box.bottom + 12;
+    // on a phone, it would cover much of the chart
+    readout.style.top = (figure.width < 500 ? chart.getBoundingClientRect().bottom : beside) - figure.top + 'px';
   };
 
   // the symbols under the pointer, or else one setting of the topmost curves there
@@ -42,7 +47,9 @@ for (const chart of document.querySelectorAll('.chart:has([data-curve])')) {
     // the versions for other widths and budgets are hidden
     const visible = targets.filter((target) => target.checkVisibility());
     const current = shown[0];
-    if (!visible.includes(current)) return visible.find(({ dataset }) => dataset.setting);
+    const winner = [...document.querySelectorAll('.ranking .winner')].find((row) => row.checkVisibility())?.dataset.setting;
+    const symbols = visible.filter(({ dataset }) => dataset.setting);
+    if (!visible.includes(current)) return symbols.find(({ dataset }) => dataset.setting === winner) ?? symbols[0];
     const curves = [...Map.groupBy(visible, ({ dataset }) => dataset.curve).values()];
     const own = curves.find((curve) => curve.includes(current));
     const step = key === 'ArrowRight' || key === 'ArrowDown' ? 1 : -1;

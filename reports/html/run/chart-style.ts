@@ -2,19 +2,19 @@
 import { RULED_OUT_OPACITY } from '../../charts/tradeoff/ruled-out.ts';
 
 const headlineCss = `
-main:has(.charts) h1{font-size:clamp(20px,2.1vw,25px);line-height:1.18;max-width:none;padding-top:10px;text-wrap:pretty}
+main:has(.charts) h1{font-size:clamp(22px,2.4vw,30px);line-height:1.18;max-width:none;padding-top:20px;text-wrap:pretty}
 main:has(.charts) h1.long{font-size:clamp(18px,1.9vw,22px)}
-main:has(.charts) .lead{font-size:15px;line-height:1.4;margin-top:4px;max-width:none}
+main:has(.charts) .lead{font-size:15px;line-height:1.4;margin-top:8px;max-width:none}
 main:has(.charts) .stats{margin-top:18px}
 .answer.gate h1{font-size:clamp(20px,2.1vw,25px);line-height:1.25;max-width:none;padding-top:20px}.checks+.timelines,.answer+.timelines{padding-top:0}
 .choice .title{margin-top:10px;font-size:18px;line-height:1.25;font-weight:650;overflow-wrap:anywhere}.choice .aside{margin-top:4px}
-.price{display:flex;flex-wrap:wrap;gap:2px 28px;margin-top:4px;overflow-wrap:anywhere;font-size:14px;line-height:1.3;color:var(--soft)}.price dt{font-size:12px}.price b{color:var(--text)}
+.price{margin:12px 0 14px}.price .figures{margin:0}.price .figures :is(th,td){padding:4px 14px}.price .figures th:first-child{padding-left:8px}
 .conditions{margin-top:8px;max-width:none;font-size:14px;line-height:1.4;color:var(--soft);overflow-wrap:anywhere}
-.answer+.charts{padding-top:8px}.checks+.charts,.timelines+.charts,.ranking~.charts{padding-top:40px}
+.answer+.charts{padding-top:24px}.checks+.charts,.timelines+.charts,.ranking~.charts{padding-top:40px}
 `;
 
 const switchesCss = `
-.switches{display:flex;flex-wrap:wrap;align-items:center;gap:6px 24px;font-size:14px}.answer>.switches{padding-top:10px}
+.switches{display:flex;flex-wrap:wrap;align-items:center;gap:6px 24px;font-size:14px}.answer>.switches{padding-top:16px}
 .switches>div{display:flex;flex-wrap:wrap;align-items:center;gap:4px 10px}.switches details,.switches details[open]{margin:0;padding:0;border:0;overflow-wrap:anywhere}.switches summary{padding:0}.switches .unit{color:var(--soft);font-size:13px}
 :is(section,.per-budget)>[data-interval]>:where(h3:not(.group),pre),.ranking>.per-budget>h3:not(.group){margin-top:24px}
 .mistakes details{border-bottom:1px solid var(--line)}
@@ -64,6 +64,7 @@ const smallScreenCss = `
 @media (max-width:1040px){.chart-row figure{max-width:760px}
 .alone .full{display:none}.alone .main{display:block}}
 @media (max-width:640px){header span{font-size:13px}.chart-row h2,.chart-row h3{font-size:16px}.charts .main{display:none}.charts .phone{display:block}.chart-row figure{max-width:460px}
+.price .stacked tr{grid-template-columns:repeat(3,minmax(0,1fr));gap:4px 6px}.price .stacked td::before{min-height:0}
 .buttons label{padding:9px 16px}.chart-key>.x-title{float:none;display:block;text-align:right}
 .scenario-panels{grid-template-columns:repeat(auto-fill,minmax(164px,1fr));gap:16px 12px}.scenario-panels:not(.few) figure{max-width:260px}}
 `;

@@ -105,7 +105,7 @@ describeInChromium((openPage) => {
     },
   );
 
-  test('the chart and the ranking fit the first screen, and the other charts follow', async () => {
+  test('the price and the chart fit the first screen, and the other charts follow', async () => {
     const { page } = await openPage(await pageOf('sweep'));
     await page.setViewportSize({ width: 1280, height: 900 });
     expect((await page.locator('.charts h2:visible').allInnerTexts()).slice(0, 2)).toEqual([
@@ -117,8 +117,8 @@ describeInChromium((openPage) => {
       'gc-pause',
       'crash',
     ]);
-    const ranking = (await page.locator('.ranking .notes:visible').boundingBox())!;
-    expect(ranking.y + ranking.height).toBeLessThanOrEqual(900);
+    const chart = (await page.locator('.alone .chart:visible').boundingBox())!;
+    expect(chart.y + chart.height).toBeLessThanOrEqual(900);
     expect(await labelsOf(page, 1)).toEqual(
       expect.arrayContaining(['every 50 ms', 'fixed 580ms', 'every 100 ms', 'fixed 680ms', 'every 250 ms']),
     );

@@ -97,7 +97,7 @@ function renderStatement(page: RunPageContext, group: DisplayedScenarioGroup, is
   const lead = short?.lead ?? more;
   const hint = describeFasterCurve(group);
   return html`${isFirst ? renderHeadline(title) : html`<p class="title">${renderWithUnbrokenNames(title)}</p>`}
-${renderPrice(group)}${lead !== '' && html`<p class="lead">${renderWithUnbrokenNames(lead)}</p>`}${renderCommand(command)}${hint !== undefined && html`<p class="lead">${renderWithUnbrokenNames(hint)}</p>`}`;
+${lead !== '' && html`<p class="lead">${renderWithUnbrokenNames(lead)}</p>`}${renderPrice(group, findSweep(page, group)?.groups)}${renderCommand(command)}${hint !== undefined && html`<p class="lead">${renderWithUnbrokenNames(hint)}</p>`}`;
 }
 
 /** Cliffs and the reserve of a calculated rate are judged only at the run's own budget. */

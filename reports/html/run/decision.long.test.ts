@@ -232,7 +232,7 @@ describeInChromium((openPage) => {
   test('the keyboard copies the setting of the winner', async () => {
     const { page } = await openPage(await htmlOf(buildRun({ 100: STEPS })));
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-    await page.getByRole('group', { name: 'configuration' }).first().focus();
+    await page.locator('.ranking').getByRole('group', { name: 'configuration' }).first().focus();
     await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
     await page.getByText('Copied').waitFor();

@@ -9,12 +9,12 @@ const html = await htmlOf(
   withFindings({ ...buildTimeoutRun(), scenarios: [await buildLossyLinkScenario()] }),
 );
 const STEP =
-  /^fixed timeout=2[\d.]+m?s to [\d.]+m?s: .* Ruled out by these trials: at least 3 per link-hour on its worst links$/;
+  /^fixed timeout=2[\d.]+m?s to [\d.]+m?s: mean detection .*; false positives .*\n+Ruled out by these trials: at least 3 per link-hour on its worst links$/;
 
 test('without scripts, the tooltips say what is ruled out', () => {
   const titles = [...html.matchAll(/<title>([^<]*)/g)].map(([, text]) => text);
   expect(titles).toContainEqual(
-    expect.stringMatching(/^fixed timeout=20.* Ruled out by these trials: at least 3 /),
+    expect.stringMatching(/^fixed timeout=20.*(\n|&#xA;)Ruled out by these trials: at least 3 /),
   );
 });
 
@@ -68,7 +68,7 @@ describeInChromium((openPage) => {
       const touchPoints = [{ x: box.x + box.width / 2 + offset, y: box.y + box.height / 2 }];
       await session.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints });
       await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
-      return page.locator('.readout p').allTextContents();
+      return page.locator('.alone .readout:visible').allInnerTexts();
     };
     expect(await tap(0)).toEqual([expect.stringMatching(/^fixed 25s: .*links over budget$/)]);
     expect(await tap(-15)).toEqual([expect.stringMatching(STEP)]);

@@ -31,5 +31,5 @@ export const sectionsPageCss: string = `${chartCss}${rankingCss}${responsiveTabl
 .sections>section>p{font-size:15px;line-height:1.4}.sections>section>.aside,.sections>h1+section>.aside:first-child{font-size:13px;max-width:none}
 .sections h2{font-size:18px}.sections>section>:is(figure,.scroll){margin-top:12px}.sections>.more{padding-top:20px}
 .sections .facts+*{margin-top:12px}.sections>.more+.more{padding-top:0}.sections>.more+.more>details{margin-top:0}
-.best{color:var(--go)}.figures:has(.current) th:first-child{padding-left:14px}
+.best{font-weight:700}.sections section>pre.copy{display:inline-block;vertical-align:top;min-width:min(100% - 32px,56em);max-width:calc(100% - 32px)}.sections pre+.copier{display:inline-block;margin:20px 0 0 4px;vertical-align:top}.figures:has(.current) th:first-child{padding-left:14px}
 @media (max-width:680px){.sections .figures th,.sections .figures td{padding:5px 6px}.sections .figures{font-size:13px}.sections .figures thead th{font-size:12px}.sections .figures .words{min-width:0}}`;

@@ -229,6 +229,12 @@ export function listCurrentSettings(group: ScenarioGroup): ConfigurationSummary[
   return [...group.configurations.filter(({ rows }) => rows[0]!.row.hasDefaults), ...unfitted];
 }
 
+/** In a sweep, the user's setting is the current one only at the interval that the scenario was written for. */
+export function isAtWrittenInterval({ rows }: ConfigurationSummary): boolean {
+  const { sweep, interval } = rows[0]!.scenario;
+  return !sweep || sweep.written === interval;
+}
+
 function summarizeConfigurations(
   scenarios: readonly ScenarioResult[],
   isIncluded: (scenario: ScenarioResult, label: string) => boolean,

@@ -77,7 +77,7 @@ test('people read round numbers, also if counts are means', async () => {
   const point = buildTestCurvePoint('fixed:timeout=300ms,check=1s', 300, count);
   const given = buildTestTraceCurves([buildTestDetectorCurve('fixed timeout', [point])], { today: [point] });
   const files = await curveFiles(buildTestCurveResult(given));
-  const read = `${files['stdout']}${files['tune.html']}`;
+  const read = `${files['stdout']}${files['tune.html'].replaceAll(/<[^>]*>/g, ' ')}`;
   expect(new Set(read.match(/\b242[.\d]*\b/g))).toEqual(new Set(['242']));
 });
 

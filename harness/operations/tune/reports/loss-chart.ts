@@ -14,11 +14,12 @@ export function buildLossChart(
   settings: readonly ComparedSetting[],
   width = DEFAULT_CHART_WIDTH_PX,
 ): TopLevelSpec | undefined {
-  const values = settings.flatMap(({ name, curve }) =>
-    curve.flatMap(({ loss, perDay }) =>
-      loss > 0 && perDay >= MIN_SHOWN_PER_DAY ? { name, loss, perDay } : [],
-    ),
-  );
+  const values = settings.flatMap(({ name, curve }) => {
+    const isBound = curve.some(({ accuracy }) => accuracy === 'at most');
+    return curve.flatMap(({ loss, perDay }) =>
+      loss > 0 && perDay >= MIN_SHOWN_PER_DAY ? { name, loss, perDay, isBound } : [],
+    );
+  });
   if (values.length === 0) return undefined;
   const { width: length, height } = computePanelLayout(1, width, 0.2);
   const bySetting = { field: 'name', type: 'nominal', title: null, sort: null } as const;
@@ -46,6 +47,18 @@ export function buildLossChart(
       },
       color: { ...bySetting, legend: { orient: 'top' } },
       shape: bySetting,
+      strokeDash: {
+        field: 'isBound',
+        type: 'nominal',
+        scale: {
+          domain: [false, true],
+          range: [
+            [1, 0],
+            [5, 4],
+          ],
+        },
+        legend: null,
+      },
     },
     config: VEGA_THEME_CONFIG,
   } as TopLevelSpec;

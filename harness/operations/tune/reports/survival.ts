@@ -7,6 +7,7 @@ import {
   createTextBlock,
   defineNumberColumn,
   defineTextColumn,
+  markAsDetails,
   type Report,
   type ReportBlock,
   type TableCell,
@@ -80,13 +81,16 @@ export function buildSurvivalBlocks(result: SettingsComparison): ReportBlock[] {
   const chart: ReportBlock = {
     kind: 'chart',
     title: 'False positives against loss',
-    caption: 'Lower is better. Rates below one in a century are left out.',
+    caption: 'Lower is better. A dashed line is an upper bound. Rates below one in a century are left out.',
     spec: () => buildLossChart(settings),
     narrow: () => buildLossChart(settings, PHONE_CHART_WIDTH_PX),
   };
   return [
     ...(chart.spec() ? [chart] : []),
     ...tables,
+    ...(settings.length > 1
+      ? markAsDetails([createTextBlock('The best value of a row is bold.', 'aside')])
+      : []),
     createTextBlock(
       `Each fault comes alone, at the worst moment, on a link with ${link}.${tcp}${bursts}`,
       'aside',
