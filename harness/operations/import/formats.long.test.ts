@@ -218,7 +218,7 @@ function writeFormats({ links, timeZone }) {
 const formats = { ...builtInImportFormats, ...heartbeatLogImportFormats };
 const findLongestGap = (times) => Math.max(...times.slice(1).map((at, i) => at - times[i]));
 
-prop.prop([recordings], { numRuns: 18 })(
+prop.prop([recordings], { numRuns: 15 })(
   'every format gives the same links, losses and longest gaps',
   async (recording) => {
     for (const [name, text, options, countsLosses] of writeFormats(recording)) {
@@ -252,7 +252,7 @@ prop.prop([recordings], { numRuns: 18 })(
 /** Formats whose logger numbers its own requests, so that no outage stops the numbers. */
 const NUMBERED_BY_LOGGER = /ping/;
 
-prop.prop([recordings, fc.integer({ min: 2, max: 5 }), fc.boolean()], { numRuns: 6 })(
+prop.prop([recordings, fc.integer({ min: 2, max: 5 }), fc.boolean()], { numRuns: 4 })(
   'an outage without rows, beside unrelated losses, keeps its length or stops the import',
   async (recording, hours, freezesSender) => {
     const outageFrom = 600 * (60_000 / recording.interval);

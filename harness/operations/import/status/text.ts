@@ -59,7 +59,8 @@ export function parseStatusReports(text: string): StatusReport[] {
   const signs = createOutcomeSigns();
   const description = describeLine(line, signs);
   const outcome = decideOutcome(signs);
-  const shape = toShape(text, description.wording);
+  const shape =
+    line.kind === 'json' ? line.fields.map(([key]) => key).join() : toShape(text, description.wording);
   return outcome ? [{ outcome, shape, ...description, ...describeLatencies(text, line) }] : [];
 }
 
