@@ -29,7 +29,7 @@ interface PlacedText {
   readonly y: number;
 }
 
-export interface TimelineMark {
+interface TimelineMark {
   readonly kind: MarkKind;
   readonly from: number;
   readonly until: number;

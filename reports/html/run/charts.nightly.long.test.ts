@@ -146,7 +146,7 @@ describeInChromium((openPage) => {
 
   test('failed checks come before the chart, which says why points are ruled out', async () => {
     const { page } = await openPage(await pageOf('failed'));
-    expect(await page.locator('[id="checks:"] ~ .charts').count()).toBe(1);
+    expect(await page.locator('.checks ~ .charts').count()).toBe(1);
     expect(await labelsOf(page, 0)).toEqual(
       expect.arrayContaining([
         'fixed 250ms',

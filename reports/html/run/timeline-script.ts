@@ -44,7 +44,7 @@ for (const figure of document.querySelectorAll('.trial-timeline')) {
   const format = (time) => (time + 0).toLocaleString('en', { maximumFractionDigits: 3 });
 
   const drawAxis = () => {
-    const rough = (view.span * 90) / width;
+    const rough = view.span * Math.min(90 / width, 0.25);
     const power = 10 ** Math.floor(Math.log10(rough));
     const step = power * [1, 2, 5, 10].find((factor) => factor * power >= rough);
     axis.replaceChildren();

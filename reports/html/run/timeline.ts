@@ -174,7 +174,7 @@ function describeSelection(timeline: TrialTimeline, drawnRows: number): string {
     ...(lanesLeftOut > 0 ? [`${lanes.length} of ${pluralize(lanes.length + lanesLeftOut, 'link')}`] : []),
     ...(rows.length > drawnRows ? [`${drawnRows} of ${rows.length} configurations`] : []),
   ];
-  if (parts.length === 0) return 'The whole trial is shown.';
+  if (parts.length === 0) return 'This timeline has the whole trial.';
   return `Shown: ${formatAbbreviatedList(parts)}${moments.length > 0 ? ', chosen to explain the check' : ''}.`;
 }
 
@@ -199,7 +199,7 @@ export const timelineCss = `
 .trial-timeline{--muted:var(--mute);position:relative;margin-top:28px}.trial-timeline h2{font-size:18px}.trial-timeline .event{margin-top:6px;font-size:15px;scroll-margin-top:48px}
 .trial-timeline .event:target{box-shadow:-8px 0 var(--paper),-11px 0 var(--bad)}
 .trial-timeline .key{gap:4px 18px;margin:8px 0 4px;min-height:30px}.trial-timeline .key .tick{width:1px;height:12px}.trial-timeline .key .dot{width:6px;height:6px}.trial-timeline .key .bar{width:18px;height:6px}.trial-timeline .key .thick{width:8px;height:14px}
-.trial-timeline .chart{touch-action:pan-y;user-select:none;-webkit-user-select:none}.trial-timeline .chart svg{width:100%}.trial-timeline path{vector-effect:non-scaling-stroke}
+.trial-timeline .chart{touch-action:pan-y;user-select:none;-webkit-user-select:none}.trial-timeline .chart>svg{width:100%;overflow:visible}.trial-timeline path{vector-effect:non-scaling-stroke}
 .trial-timeline .labels text{fill:var(--text);font-size:11px;paint-order:stroke;stroke:var(--paper);stroke-opacity:.6;stroke-width:3px;stroke-linejoin:round}.trial-timeline .axis text{fill:var(--soft);font-size:11px;text-anchor:middle}
 .trial-timeline .aside{display:flex;flex-flow:row-reverse wrap;justify-content:space-between;gap:0 24px}
 .zoom{margin-left:auto;display:flex;gap:4px}.zoom button{font:inherit;min-width:34px;padding:4px 10px;border:1px solid var(--mute);border-radius:6px;background:none;color:var(--text);cursor:pointer}.zoom button:disabled{opacity:.4;cursor:default}
