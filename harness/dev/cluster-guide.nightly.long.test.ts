@@ -16,7 +16,7 @@ test('the membership example passes the suite once it sends heartbeats to peers 
     reporters: [],
   });
   expect(json.scenarios.flatMap(({ invalid }) => invalid)).toEqual([]);
-  expect(json.scenarios).toHaveLength(17);
+  expect(json.scenarios).toHaveLength(18);
   const checks = json.scenarios.flatMap(({ checks }) => checks);
   expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
 });
