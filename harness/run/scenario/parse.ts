@@ -14,7 +14,7 @@ import { formatCopyCommand } from './copy-command.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { isBuiltInScenarioFile, readScenario } from './find.ts';
 import type { GivenScenario } from './given.ts';
-import { InapplicableScenarioError } from './inapplicable.ts';
+import { InapplicableScenarioError, ScenarioTooLongError } from './inapplicable.ts';
 import { resolveCustomFaults } from './own-faults.ts';
 import { inlineRelativeDurations, type RelativeDuration, type SubjectTiming } from './relative-durations.ts';
 import { patchSchemaErrors, replaceInvalidFaults } from './repair.ts';
@@ -111,7 +111,8 @@ export function rejectScenarioProblems(
   if (problems.length === 0) return;
   const error = combineProblemsIntoError(source, problems);
   if (!problems.every(({ inapplicable }) => inapplicable)) throw withCopyAdvice(error, source);
-  throw new InapplicableScenarioError(error, [...new Set(problems.map(({ message }) => message))].join('; '));
+  const Inapplicable = parsed.body.simulatedOnly ? ScenarioTooLongError : InapplicableScenarioError;
+  throw new Inapplicable(error, [...new Set(problems.map(({ message }) => message))].join('; '));
 }
 
 /** An error points at a key, which the user cannot change in a built-in scenario. */
