@@ -1,8 +1,12 @@
-/** Gives an observer real crashes where a detector gets assumed ones, because it has no deadlines to read. */
+/** Gives an observer crashes that last until it detects them, because it has no deadlines to read. */
+
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { FaultSpec, ScenarioBody } from '../../base/model/scenario.ts';
 import { crashesAmidSteadyFaults } from '../../judge/scoring/assumed-crashes/scenarios.ts';
 import { CRASH_FAULTS } from '../../judge/scoring/trial/random-faults.ts';
+import type { FaultDefinitionsByName } from './fault-events.ts';
+import { lengthenCrashes } from './lengthen-crashes.ts';
+import { listScenarioFaults } from './plan.ts';
 
 /**
  * Each sender crashes once in this many intervals, for one of these lengths. With the rewarm period, the shortest
@@ -50,4 +54,24 @@ export function addSampledCrashes(
     staggered: true,
   };
   return { ...body, phases: [{ ...first, faults: [...first.faults, crashes] }, ...others] };
+}
+
+/** A crash must outlast the rehearsed timeout by this factor. */
+const MIN_SCRIPTED_CRASH_TIMEOUTS = 1.5;
+
+/** Lengthens the scripted crashes that would end before their detection. Few lengths occur, so that edits stay paired. */
+export function lengthenCrashesForObserver(
+  body: ScenarioBody,
+  candidate: Candidate | undefined,
+  customFaults: FaultDefinitionsByName,
+): ScenarioBody {
+  const timeout = candidate?.pattern?.kind === 'observer' ? candidate.pattern.traits.timeout : null;
+  // A scenario that needs a detector is timed for it already.
+  if (!timeout || body.stretch === false || body.needs?.includes('detector')) return body;
+  const { interval } = body.heartbeat;
+  const faults = listScenarioFaults(body, customFaults);
+  const needed = MIN_SCRIPTED_CRASH_TIMEOUTS * timeout.longest;
+  if (!lengthenCrashes(body, faults, needed, interval)) return body;
+  const length = interval * SCALE_STEP ** Math.ceil(Math.log(needed / interval) / Math.log(SCALE_STEP));
+  return lengthenCrashes(body, faults, length, interval)!;
 }

@@ -210,6 +210,19 @@ describe('what a replay cannot follow', () => {
     expect(await classify(restarting(() => 2500, onExpiry))).toEqual({ kind: 'exact' });
   });
 
+  test('a monitor that lets outdated timers expire is too slow to replay', async () => {
+    const piling = (_, { suspect }) => {
+      let latest = 0;
+      return {
+        heartbeat() {
+          const own = ++latest;
+          setTimeout(() => own === latest && suspect(), 60_000);
+        },
+      };
+    };
+    expect(await classify(piling)).toEqual({ kind: 'slow' });
+  });
+
   test('work after an await that changes no opinion is accepted', async () => {
     const logged = [];
     const onExpiry = async ({ suspect }) => {

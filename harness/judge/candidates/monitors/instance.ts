@@ -6,7 +6,7 @@ import { TIME_EPSILON_MS, type TimeSpan } from '../../../trace/timeline.ts';
 import { activateTimers, getActiveTimers } from '../clock/stand-ins.ts';
 import { TimerQueue } from '../clock/timers.ts';
 
-export type InexactReplayCause = 'deferred work' | 'trust in a silent peer';
+type InexactReplayCause = 'deferred work' | 'trust in a silent peer';
 
 /** One configuration of a monitor, on one link. */
 export interface MonitorSource {

@@ -19,9 +19,13 @@ const SCRIPT: readonly (readonly [intervals: number, loss: number])[] = [
 const MAX_DELAY_INTERVALS = 0.5;
 /** The last silence of the script lasts for this many ceilings of a detection. */
 const SILENT_CEILINGS = 2;
+/** With more pending timers, a replay takes a hundred times as long as a simulation of the observer. */
+const MAX_REPLAYED_TIMERS = 32;
 
 export type Replayability =
   | { readonly kind: 'exact' }
+  /** Exact, but each deadline takes a replay of as many heartbeats as it has timers. */
+  | { readonly kind: 'slow' }
   /** It defers work or draws random numbers, but no opinion of the script depends on that. */
   | { readonly kind: 'harmless' }
   /** @param why completes "the detector …" */
@@ -32,14 +36,14 @@ export type Replayability =
 export function classifyReplay(subject: ObserverSubject, ceiling: Ms): Replayability {
   watchDeferredWork();
   const before = countDeferredWork();
-  const { rehearsal, trustsSilentPeer } = runScript(subject, ceiling, false);
+  const { rehearsal, trustsSilentPeer, timersPerPeer } = runScript(subject, ceiling, false);
   const hasDeferred = countDeferredWork() > before;
   const error = rehearsal.failure?.error;
   if (error instanceof DetectorRefusal) return { kind: 'refused', refusal: error };
   if (rehearsal.pingCount > 0 || !(rehearsal.observer.takesHeartbeats || rehearsal.failure))
     return { kind: 'inexact', why: 'sends its own pings' };
   if (trustsSilentPeer) return { kind: 'inexact', why: 'trusts a silent peer again' };
-  if (!hasDeferred) return { kind: 'exact' };
+  if (!hasDeferred) return { kind: timersPerPeer > MAX_REPLAYED_TIMERS ? 'slow' : 'exact' };
   const { rehearsal: replayed } = runScript(subject, ceiling, true);
   const isAlike =
     !rehearsal.failure &&
@@ -54,7 +58,7 @@ function runScript(
   subject: ObserverSubject,
   ceiling: Ms,
   asReplay: boolean,
-): { readonly rehearsal: Rehearsal; readonly trustsSilentPeer: boolean } {
+): { readonly rehearsal: Rehearsal; readonly trustsSilentPeer: boolean; readonly timersPerPeer: number } {
   const { interval } = subject;
   const random = new Rng(1, 'replay script');
   // Two instances of a monitor show what they share.
@@ -66,10 +70,15 @@ function runScript(
       random.float() < loss ? undefined : MAX_DELAY_INTERVALS * interval * random.float();
     rehearsal.run(intervals * interval);
   }
+  const timersPerPeer = rehearsal.observer.timers.size / peers.length;
   rehearsal.silence(...peers);
   rehearsal.drain();
   const silentFrom = rehearsal.changes.length;
   rehearsal.run(SILENT_CEILINGS * ceiling);
   const inSilence = rehearsal.changes.slice(silentFrom).filter(({ peer }) => peer === peers[0]);
-  return { rehearsal, trustsSilentPeer: inSilence.slice(1).some(({ opinion }) => opinion === 'trust') };
+  return {
+    rehearsal,
+    timersPerPeer,
+    trustsSilentPeer: inSilence.slice(1).some(({ opinion }) => opinion === 'trust'),
+  };
 }

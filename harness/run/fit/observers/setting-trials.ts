@@ -58,7 +58,7 @@ export class ScenarioTrials {
 }
 
 /** What a setting must keep in one scenario of its group. */
-export interface ScenarioLimits {
+interface ScenarioLimits {
   readonly thresholds: readonly Threshold[];
   /** The trials that rank the setting, to which a limit on a count applies. */
   readonly rankedTrials: number;
