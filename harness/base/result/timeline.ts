@@ -71,7 +71,7 @@ export type TimelineSuspicion = { readonly row: string; readonly from: Ms; reado
 export interface TimelineFault {
   /** The name of the fault, such as `loss`. */
   readonly name: string;
-  /** Its strength, such as `2%`. Empty if it has none, or if it varies. */
+  /** The strength, such as `2%`. Empty if it has none, or if it varies. */
   readonly strength: string;
   /** The peers whose lanes it affects. */
   readonly peers: readonly NodeId[];

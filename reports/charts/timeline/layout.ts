@@ -47,7 +47,7 @@ export interface TimelineLayout {
   readonly height: number;
   /** The names of the rows, to the left of the plot. */
   readonly names: readonly PlacedText[];
-  /** Those with labels are in the order of time within each row. */
+  /** The marks with labels are in the order of time within each row. */
   readonly marks: readonly TimelineMark[];
 }
 

@@ -30,7 +30,7 @@ const LIMITS = {
 } as const;
 /** A part of a trial has this many heartbeat intervals before its event, and after it. */
 const MARGIN_INTERVALS = 30;
-/** Of a longer event, such as a suspicion that never ends, a timeline has only the start. */
+/** A timeline has only the start of a longer event, such as a suspicion that never ends. */
 const MAX_EVENT_INTERVALS = 300;
 
 function getLimits({ cluster }: RecordedTrial) {
