@@ -12,10 +12,10 @@ import {
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
 function createProject() {
-  const guide = readFileSync(join(packageRoot(), 'docs/detectors.md'), 'utf8');
+  const guide = readFileSync(join(packageRoot(), 'docs/reference/plugins.md'), 'utf8');
   const cwd = createTestFolder();
   writeTestFiles(cwd, {
-    'wrapped.ts': /## A class with isAvailable.*?```ts\n(.*?)```/s.exec(guide)[1],
+    'wrapped.ts': /### Levels.*?```ts\n(.*?)```/s.exec(guide)[1],
     'failure-detector.ts': `export class FailureDetector {
       last = Date.now();
       heartbeat() { this.last = Date.now(); }

@@ -13,7 +13,7 @@ export class TimerList<Timer extends ListedTimer<Timer>> {
   readonly delay: Ms;
   head: Timer | undefined = undefined;
   expiry: Ms = 0;
-  /** Of two lists with the same expiry, the one that got it first has the lower ticket. */
+  /** The ticket breaks a tie of expiries: the list that got its expiry first has the lower one. */
   ticket = 0;
   /** The index in the heap, or -1. */
   position = -1;

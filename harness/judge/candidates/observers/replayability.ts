@@ -26,7 +26,7 @@ export type Replayability =
   | { readonly kind: 'exact' }
   /** Exact, but each deadline takes a replay of as many heartbeats as it has timers. */
   | { readonly kind: 'slow' }
-  /** It defers work or draws random numbers, but no opinion of the script depends on that. */
+  /** The detector defers work or draws random numbers, but no opinion of the script depends on that. */
   | { readonly kind: 'harmless' }
   /** @param why completes "the detector …" */
   | { readonly kind: 'inexact'; readonly why: string }

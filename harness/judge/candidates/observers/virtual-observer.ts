@@ -6,8 +6,10 @@
 import { setImmediate } from 'node:timers';
 import { detectorClock, type WallClock } from '../../../base/detector-clock.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { runUserCode } from '../../../base/side-effects/contain.ts';
 import { findCodeOwner } from '../../../base/side-effects/owner.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
 import { installDeferredWorkStandIns, setTurn, type Turn } from '../clock/deferred-work.ts';
 import { keepStandIns } from '../clock/lease.ts';
 import { activateTimers, enterTrialTime, leaveTrialTime } from '../clock/stand-ins.ts';
@@ -62,6 +64,12 @@ export interface VirtualObserverOptions {
   /** Leaves ticks and promises waiting, as a replay does (default: false). */
   readonly skipsDeferredWork?: boolean | undefined;
 }
+
+/** Simulates a trial in which each of these nodes starts with an observer that has a past. */
+export type OldTrialSimulator = (
+  plan: TrialPlan,
+  observers: ReadonlyMap<NodeId, VirtualObserver>,
+) => Promise<RecordedTrial>;
 
 interface Scope {
   readonly poll: () => void;

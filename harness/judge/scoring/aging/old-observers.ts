@@ -8,12 +8,15 @@ import { findMax, findMin, median } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { GOLDEN_RATIO_CONJUGATE } from '../../../base/stats/random.ts';
 import type { UpcomingHeartbeats } from '../../../base/upcoming-heartbeats.ts';
-import type { RecordedTrial } from '../../../trace/trace.ts';
 import { findRehearsalCeiling } from '../../candidates/observers/candidate.ts';
 import type { ObserverSubject } from '../../candidates/observers/host.ts';
 import { measureRecovery, measureTimeout } from '../../candidates/observers/outages.ts';
 import { CALM_DELAY_MS, Rehearsal, type ScriptedNetwork } from '../../candidates/observers/rehearsal.ts';
-import { hostTurns, type VirtualObserver } from '../../candidates/observers/virtual-observer.ts';
+import {
+  hostTurns,
+  type OldTrialSimulator,
+  type VirtualObserver,
+} from '../../candidates/observers/virtual-observer.ts';
 import { HEARTBEATS_UNTIL_SETTLED } from '../trial/settling.ts';
 import { isCandidateInTrial } from '../trial.ts';
 import { isDetectorError, OldAgeFailure } from './breakage.ts';
@@ -34,12 +37,6 @@ const INTERVALS_BETWEEN_CRASHES = 50;
 const MIN_JUDGED_LINKS = 12;
 /** A network without losses, and with delays below this share of the interval, counts as perfect. */
 const MAX_CALM_DELAY_INTERVALS = 0.1;
-
-/** Simulates a trial in which each of these nodes starts with an observer that has a past. */
-export type OldTrialSimulator = (
-  plan: TrialPlan,
-  observers: ReadonlyMap<NodeId, VirtualObserver>,
-) => Promise<RecordedTrial>;
 
 type Changes = Map<Direction, TimeoutChange>;
 
