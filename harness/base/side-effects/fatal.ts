@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { FlatlineError, getErrorMessage } from '../util/errors.ts';
 import { formatFrame, parseStackFrames } from '../util/stack-frames.ts';
 import { findUserFrame, isInFlatline } from '../util/user-frame.ts';
-import { type CodeOwner, interceptOwnedCalls } from './owner.ts';
+import { type CodeOwner, interceptOwnedCalls, interceptOwnedCallsForGood } from './owner.ts';
 
 /** Thrown in place of an exit, so that the code after the call does not run. */
 class ExitAttempt extends Error {}
@@ -16,11 +16,11 @@ let isExiting = false;
 export function interceptFatalEvents(): void {
   for (const name of ['exit', 'abort'])
     interceptOwnedCalls(process, name, (args, owner) => refuseExit(name, args, owner));
-  // Other code wraps `process.emit` too, which hides that it is intercepted.
   if (hasInterceptedEvents) return;
   hasInterceptedEvents = true;
-  // A listener could not keep the event from the other listeners, such as those of a test runner.
-  interceptOwnedCalls(process, 'emit', ([event, error], owner, emit) => {
+  // A listener could not keep the event from the other listeners, such as those of a test runner. A library
+  // that starts processes replaces `process.emit` meanwhile, and then puts back the one that it saw first.
+  interceptOwnedCallsForGood(process, 'emit', ([event, error], owner, emit) => {
     if (event !== 'uncaughtException' && event !== 'unhandledRejection') return emit();
     owner.onFatal(error);
     return true;

@@ -47,17 +47,30 @@ type AnyFunction = (...args: never[]) => unknown;
 
 const interceptors = new WeakSet<AnyFunction>();
 
+type OwnedCallHandler = (args: unknown[], owner: CodeOwner, callOriginal: () => unknown) => unknown;
+
 /**
  * Sends the calls of a method that owned code makes to `handle`. Code can keep a reference to the method, so
  * the interceptor stays, and passes all other calls through.
  */
-export function interceptOwnedCalls(
-  target: object,
-  name: string,
-  handle: (args: unknown[], owner: CodeOwner, callOriginal: () => unknown) => unknown,
-): void {
-  const method = Reflect.get(target, name) as AnyFunction;
-  if (interceptors.has(method)) return;
+export function interceptOwnedCalls(target: object, name: string, handle: OwnedCallHandler): void {
+  Reflect.set(target, name, toInterceptor(Reflect.get(target, name), handle));
+}
+
+/** Like `interceptOwnedCalls`, and also for each method that other code puts in its place later. */
+export function interceptOwnedCallsForGood(target: object, name: string, handle: OwnedCallHandler): void {
+  let interceptor = toInterceptor(Reflect.get(target, name), handle);
+  Object.defineProperty(target, name, {
+    configurable: true,
+    get: () => interceptor,
+    set(method: AnyFunction) {
+      interceptor = toInterceptor(method, handle);
+    },
+  });
+}
+
+function toInterceptor(method: AnyFunction, handle: OwnedCallHandler): AnyFunction {
+  if (interceptors.has(method)) return method;
   const interceptor = new Proxy(method, {
     apply(original, self, args) {
       const owner = findCodeOwner();
@@ -66,5 +79,5 @@ export function interceptOwnedCalls(
     },
   });
   interceptors.add(interceptor);
-  Reflect.set(target, name, interceptor);
+  return interceptor;
 }
