@@ -41,7 +41,10 @@ export async function describeScenario(
   const canRun = ({ cluster, refuses, maxNodes }: ClusterCapabilities): boolean =>
     (cluster === 'simulated' || !body.simulatedOnly) &&
     countScenarioNodes(scenario) <= maxNodes &&
-    planTrials(scenario, scenario.seed, (capability) => refuses(capability, transport)).problems.length === 0;
+    // Such a scenario is shortened to fit once its detector is known.
+    (body.adapt?.includes('one-day') ||
+      planTrials(scenario, scenario.seed, (capability) => refuses(capability, transport)).problems.length ===
+        0);
   return {
     name,
     description: scenario.description,
