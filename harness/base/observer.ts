@@ -1,6 +1,9 @@
 /** The interfaces of a detector that is one instance for all peers. `judge/candidates/observers/` runs it. */
 import type { Ms, NodeId } from './model/cluster.ts';
 
+// biome-ignore lint/suspicious/noExplicitAny: the user's class knows what it has stored
+type StoredValue = any;
+
 /** Watches all peers of one node, with its own timers and promises, as production code does. */
 export interface Observer {
   /** Called for each heartbeat that arrives. Without this method, the peers send none. */
@@ -28,8 +31,7 @@ export interface ObserverContext {
    */
   readonly ping: (peer: NodeId, options?: { readonly signal?: AbortSignal | undefined }) => Promise<void>;
   /** Plain data that survives a restart of the observer's node, as in a database. `get` and `set` copy. */
-  // biome-ignore lint/suspicious/noExplicitAny: the user's class knows what it has stored
-  readonly store: Map<string | number, any>;
+  readonly store: Map<string | number, StoredValue>;
 }
 
 /** What an observer has done in its rehearsal: a short simulation on a perfect network, before a run is planned. */
@@ -41,6 +43,8 @@ export interface ObserverTraits {
   readonly probation: number;
   /** The longest delay of the timers that it sets when it starts, such as the period of a sweep. */
   readonly period: Ms;
+  /** For a prober whose own schedule is far from the heartbeat interval: the time between two pings of a peer. */
+  readonly ownPingPeriod?: Ms;
   /** For a prober: the longest pause of a peer that caused no suspicion. */
   readonly toleratedPause?: Ms;
 }

@@ -8,8 +8,8 @@ import { isRealSystem } from './subject.ts';
  * Returns undefined if it has none.
  */
 export function getPatternIntervalOverride(pattern: PatternConfiguration | undefined): Ms | undefined {
-  const interval =
-    isRealSystem(pattern) || pattern?.kind === 'observer' ? undefined : pattern?.params['interval'];
+  if (pattern?.kind === 'observer') return pattern.traits.ownPingPeriod;
+  const interval = isRealSystem(pattern) ? undefined : pattern?.params['interval'];
   return typeof interval === 'number' ? interval : undefined;
 }
 

@@ -18,6 +18,7 @@ import { formatEarlyStop, formatTrialOutcome } from './trial-text.ts';
 
 /** The first seconds are slower than the rest, and a short run needs no estimate. */
 const MIN_ESTIMATED_RUN_MS: Ms = 5000;
+const MIN_ESTIMATED_SHARE = 0.03;
 const MIN_REMAINING_MS: Ms = 1000;
 
 interface CompletedTrials {
@@ -46,7 +47,8 @@ export function createSimulationProgress(
     const passed = reached();
     const elapsed = Math.max(1, performance.now() - start);
     const speed = Math.round(passed / elapsed);
-    const remaining = variants === 0 && passed > 0 ? (elapsed * (total - passed)) / passed : 0;
+    const remaining =
+      variants === 0 && passed > MIN_ESTIMATED_SHARE * total ? (elapsed * (total - passed)) / passed : 0;
     const isWorthSaying = elapsed > MIN_ESTIMATED_RUN_MS && remaining > MIN_REMAINING_MS;
     const left = isWorthSaying ? `, about ${formatDurationCoarse(remaining)} left` : '';
     const trials = count > 1 ? `, ${completed} of ${count} trials` : '';

@@ -59,7 +59,7 @@ export const BASIC_SIMULATED_RULES: readonly SimulatedRule[] = [
           subject.start(),
           victim,
           '',
-          'Report `suspect` for a silent peer, and check that all times are in milliseconds.',
+          "Report `suspect` for a silent peer. If your timeout is longer, make it a parameter, such as `timeout: '1h'`.",
         );
     },
   },

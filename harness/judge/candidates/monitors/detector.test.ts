@@ -206,7 +206,7 @@ describe('what a replay cannot follow', () => {
   });
 
   test('a monitor that only prints is replayed exactly', async () => {
-    const onExpiry = ({ suspect }) => [console.log('down'), suspect()];
+    const onExpiry = ({ suspect }) => [console.log(''), suspect()];
     expect(await classify(restarting(() => 2500, onExpiry))).toEqual({ kind: 'exact' });
   });
 

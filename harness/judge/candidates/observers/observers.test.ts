@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
@@ -41,6 +42,12 @@ describe('verdicts', () => {
     expect(new Set(checks.map(({ verdict }) => verdict))).toEqual(new Set(['fail']));
   });
 
+  test('a rejection still fails the row after a library has put back the original process.emit', async () => {
+    await score({ bug: 'exits' });
+    process.emit = EventEmitter.prototype.emit;
+    expect((await score({ bug: 'rejects', timeout: '2s' })).rows[0].error).toBe('no webhook');
+  });
+
   test('a timeout that grows with age fails the limit on missed crashes', async () => {
     const { checks } = await score({ bug: 'slow-when-old' });
     expect(checks.find(({ metric }) => metric === 'missed')).toMatchObject({ verdict: 'fail', age: 100_000 });
@@ -58,6 +65,17 @@ describe('verdicts', () => {
       fix: expect.stringMatching(/`store`.*--system/),
     });
   });
+});
+
+test('a late reply before a crash does not shorten the tolerated pause of a prober', async () => {
+  const faults = [
+    { fault: 'pause', node: 'n1', at: '8s', every: '1s', for: '400ms', times: 3, staggered: false },
+    { ...CRASH, at: '10.45s' },
+  ];
+  const measure = async (others) =>
+    (await score({ design: 'prober' }, { faults: others, trials: 8, thresholds: {} })).rows[0].metrics
+      .tolerated_pause.value;
+  expect(await measure(faults)).toBeCloseTo(await measure([CRASH]), -1);
 });
 
 test('an observer that takes heartbeats can ping later', async () => {

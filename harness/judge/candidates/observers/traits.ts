@@ -20,6 +20,10 @@ const LONG_OUTAGE_TIMEOUTS = 6;
 /** A prober's backoff has this many intervals to grow. A judgement call. */
 const BACKOFF_INTERVALS = 100;
 const PAUSE_BISECTIONS = 12;
+/** The rounds of pings between which a prober's period is measured. The first ones may be quicker. */
+const TIMED_ROUNDS = { from: 5, until: 25 };
+/** A period within this factor of the interval counts as equal to it. A judgement call. */
+const MAX_PERIOD_RATIO = 1.4;
 
 export interface RehearsedObserver {
   readonly traits: ObserverTraits;
@@ -73,6 +77,7 @@ export function rehearseObserver(
       timeout,
       probation: Math.ceil(roundToMicroseconds(findMax(waits) / subject.interval)),
       period: lives[0]!.period,
+      ...(!takesHeartbeats && findOwnPingPeriod(subject, peers, ceiling)),
       ...(timeout && !takesHeartbeats && { toleratedPause: bisectPause(subject, peers, timeout.longest) }),
     },
     hasPinged: lives.some(({ rehearsal }) => rehearsal.pingCount > 0),
@@ -117,4 +122,22 @@ function bisectPause(subject: ObserverSubject, peers: readonly NodeId[], timeout
     else suspected = length;
   }
   return Math.round(tolerated);
+}
+
+function findOwnPingPeriod(
+  subject: ObserverSubject,
+  peers: readonly NodeId[],
+  ceiling: Ms,
+): Pick<ObserverTraits, 'ownPingPeriod'> {
+  const rehearsal = new Rehearsal(subject, { peers, seed: 0 });
+  const runUntilRound = (round: number): Ms | undefined =>
+    rehearsal.run(round * ceiling, () => rehearsal.pingCount >= round * peers.length)
+      ? rehearsal.now
+      : undefined;
+  const from = runUntilRound(TIMED_ROUNDS.from);
+  const until = from === undefined ? undefined : runUntilRound(TIMED_ROUNDS.until);
+  if (until === undefined) return {};
+  const period = Math.round((until - from!) / (TIMED_ROUNDS.until - TIMED_ROUNDS.from));
+  const ratio = period / subject.interval;
+  return period > 0 && Math.max(ratio, 1 / ratio) > MAX_PERIOD_RATIO ? { ownPingPeriod: period } : {};
 }
