@@ -22,14 +22,20 @@ export interface DetectorOverhead {
   /** The label of the configuration's rows in the result. */
   readonly label: string;
   /**
-   * The CPU time per heartbeat, in nanoseconds: the median of `n` rounds. Only its order of magnitude is
-   * reproducible.
+   * The CPU time per heartbeat or probe, in nanoseconds, with all timers, sweeps and promises: the mean of `n`
+   * rounds.
    */
   readonly cpuPerHeartbeat?: Estimate;
+  /** The nanoseconds of a fixed piece of work, measured beside the detector. Absent before 0.14.0. */
+  readonly cpuReference?: number;
   /**
-   * The heap memory per monitored peer, in bytes: the mean of `n` instances. If the value is null, `note`
+   * The heap memory that one more peer needs, in bytes, measured with `n` peers. If the value is null, `note`
    * gives the reason.
    */
   readonly memoryPerPeer?: Estimate;
+  /** Set for a `monitor`, whose memory is that of a whole instance. */
+  readonly hasInstancePerPeer?: true;
+  /** Set if that is why the detector was not measured. */
+  readonly isTooSlow?: true;
   readonly notMeasured?: string;
 }

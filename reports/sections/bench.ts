@@ -1,5 +1,6 @@
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
-import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
+import { formatList } from '../../harness/base/util/text.ts';
+import type { BenchResult, BenchRow, ScalingPoint } from '../../harness/judge/candidates/bench/result.ts';
 import { buildMemoryPerPeerChart, buildTimePerHeartbeatChart } from '../charts/cost.ts';
 import {
   buildReportFileNames,
@@ -9,7 +10,9 @@ import {
   defineNumberColumn,
   defineTextColumn,
   type Report,
+  type ReportSection,
 } from '../model.ts';
+import { formatByteSize, formatCpuTime } from '../wording/quantities.ts';
 import { formatMachineSpecs } from '../wording/text.ts';
 
 /** Builds the report of `flatline bench`: the time per heartbeat and the memory per peer of each detector. */
@@ -47,10 +50,42 @@ export function buildBenchReport(result: BenchResult): Report<BenchResult> {
           ),
         ],
       },
+      ...result.rows.flatMap(buildScalingSection),
     ],
     result,
   };
 }
+
+function buildScalingSection({ label, scaling }: BenchRow): ReportSection[] {
+  if (!scaling) return [];
+  const { points, leftOut, growsFasterThanPeers } = scaling;
+  const warnings = [
+    growsFasterThanPeers &&
+      'Each peer costs more as the peers grow. Look for a loop over all peers inside a heartbeat, or inside another such loop.',
+    leftOut.length > 0 &&
+      `Left out, because it would take too long: ${formatList(leftOut.map(formatPeers))} peers.`,
+  ];
+  const blocks = warnings.flatMap((text) => (text ? createTextBlock(text, 'warning') : []));
+  return [{ heading: `How ${label} scales`, blocks: [buildTable(points, SCALING_COLUMNS), ...blocks] }];
+}
+
+function formatPeers(count: number): string {
+  return count.toLocaleString('en-US');
+}
+
+const SCALING_COLUMNS: readonly ColumnDefinition<ScalingPoint>[] = [
+  defineNumberColumn('peers', ({ peers }) => formatPeers(peers)),
+  defineNumberColumn('CPU per heartbeat', ({ nanosecondsPerMessage }) =>
+    formatCpuTime(nanosecondsPerMessage),
+  ),
+  defineNumberColumn('share of a core', ({ coreShare }) => `${Number((100 * coreShare).toPrecision(2))}%`),
+  defineNumberColumn('memory', ({ bytes }) => formatByteSize(bytes)),
+  defineNumberColumn(
+    'longest block',
+    ({ longestBlock }) => formatCpuTime(1e6 * longestBlock),
+    'The longest time for which one heartbeat, or timers that are due together, kept the event loop busy.',
+  ),
+];
 
 type BenchLine = Pick<BenchRow, 'label' | 'params' | 'heartbeat' | 'ratio' | 'suspicion' | 'state'>;
 
@@ -98,8 +133,8 @@ function describeMemorySample({ peers, rows }: BenchResult): string {
   const fewer = rows
     .filter(({ state }) => state.peers < peers)
     .map(({ label, state }) => `${label}: ${state.peers}`);
-  const text = `Memory is averaged over ${peers} detector instances, each with a full window of past heartbeats`;
+  const text = `Memory is averaged over ${peers} peers, each with a full window of past heartbeats`;
   return fewer.length === 0
     ? `${text}.`
-    : `${text}. Slow detectors were measured with fewer instances (${fewer.join(', ')}).`;
+    : `${text}. Slow detectors were measured with fewer (${fewer.join(', ')}).`;
 }

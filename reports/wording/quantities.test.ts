@@ -33,7 +33,7 @@ test('a rate of zero is shown as its upper bound, never as 0', () => {
 });
 
 test('quantities name their units', () => {
-  expect([formatCpuTime(24.4), formatCpuTime(1_282_000)]).toEqual(['under 100 ns', '1 ms to 10 ms']);
+  expect([formatCpuTime(24.4), formatCpuTime(1_282_000)]).toEqual(['24 ns', '1.3 ms']);
   expect([formatMessageRate(0.033), formatMessageRate(99_000)]).toEqual(['0.033 msg/s', '99,000 msg/s']);
   expect([formatMessageRate(9.853), formatMessageRate(98_998)]).toEqual(['9.9 msg/s', '99,000 msg/s']);
   expect([formatObservedLinkTime(3_600_000, 'hour'), formatObservedLinkTime(444_000, 'hour')]).toEqual([

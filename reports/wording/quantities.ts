@@ -54,19 +54,10 @@ export function formatMessageRate(messagesPerSecond: number): string {
   return `${formatRoundedNumber(rounded)} msg/s`;
 }
 
-/** Below this, the state of the JIT compiler decides the CPU time. */
-const MIN_RESOLVED_CPU_TIME_NS = 100;
-
-/**
- * Formats the CPU time per heartbeat that a run measured, as `under 100 ns` or `1 µs to 10 µs`. The
- * measurement is brief, and only its order of magnitude repeats.
- */
+/** Formats a CPU time to two digits: `4.8 ns`, `290 ns`, `1.3 ms`. */
 export function formatCpuTime(nanoseconds: number): string {
-  const format = (time: number): string =>
-    formatWithScaledUnit(time, ['ns', 'µs', 'ms', 's']).replace('.0', '');
-  if (nanoseconds < MIN_RESOLVED_CPU_TIME_NS) return `under ${format(MIN_RESOLVED_CPU_TIME_NS)}`;
-  const magnitude = 10 ** Math.floor(Math.log10(nanoseconds));
-  return `${format(magnitude)} to ${format(10 * magnitude)}`;
+  const rounded = Number(nanoseconds.toPrecision(2));
+  return rounded < 10 ? `${rounded.toFixed(1)} ns` : formatWithScaledUnit(rounded, ['ns', 'µs', 'ms', 's']);
 }
 
 /** Formats a heartbeat interval without rounding: `250 ms`, `1 s`. */

@@ -30,7 +30,12 @@ export function benchCommand(terminal: Terminal) {
         .argParser(parseMeasurementTime)
         .default(250, '250ms'),
     )
-    .option('--peers <number>', 'number of peers when measuring memory', wholeNumberParser(1), 10_000)
+    .option(
+      '--peers <number>',
+      'number of peers when measuring memory, and the most for an observer',
+      wholeNumberParser(1),
+      10_000,
+    )
     .option(
       '--seed <number>',
       'random seed for the simulated jitter and packet loss',

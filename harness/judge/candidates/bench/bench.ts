@@ -1,4 +1,5 @@
 /** Runs `flatline bench`, which measures each detector's time per heartbeat and memory per peer. */
+
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import * as z from 'zod';
@@ -8,6 +9,7 @@ import type { Candidate } from '../../../base/model/candidate.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { flatlineVersion, getMachineInfo } from '../../../base/util/host.ts';
 import { formatProblemList } from '../../../base/util/text.ts';
+import { smokeTestDetector } from '../create.ts';
 import { isExternalProgram } from '../kinds.ts';
 import { type CandidateSpec, expandDetectorPreset, SYSTEM_MODEL_PREFIX } from '../lineups.ts';
 import { loadDetector } from '../load.ts';
@@ -106,7 +108,14 @@ export async function resolveBenchmarkCandidates(
   for (const spec of selected.flatMap((selectedSpec) =>
     expandDetectorPreset(selectedSpec, BENCHMARK_HEARTBEAT_INTERVAL_MS),
   )) {
-    const { candidates, problems } = await resolveCandidates([spec], BENCHMARK_HEARTBEAT_INTERVAL_MS, folder);
+    const { candidates, problems } = await resolveCandidates(
+      [spec],
+      BENCHMARK_HEARTBEAT_INTERVAL_MS,
+      folder,
+      undefined,
+      undefined,
+      smokeTestUnlessSimulated,
+    );
     if (problems.length > 0) {
       rejectUnloadableDetectorFiles(problems, 'flag --detector');
       throw new FlatlineError('invalid-value', formatProblemList(problems.map(({ message }) => message)), {
@@ -139,6 +148,11 @@ export async function resolveBenchmarkCandidates(
     });
   return items;
 }
+
+/** A monitor or an observer is measured in virtual time, so it need not survive a replay. */
+const smokeTestUnlessSimulated: typeof smokeTestDetector = (definition, ...others) => {
+  if (!definition.monitor) smokeTestDetector(definition, ...others);
+};
 
 /** Returns the parameters that the user or a system sets explicitly. */
 async function findExplicitParams(

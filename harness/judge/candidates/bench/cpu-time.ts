@@ -8,3 +8,9 @@ export function getProcessCpuTime(): Ms {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
+
+/** Leaves out the compiler's threads, and the time in which this thread waited for a CPU. */
+export function getThreadCpuTime(): Ms {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1000;
+}

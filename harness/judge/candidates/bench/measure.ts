@@ -1,4 +1,5 @@
 /** Benchmarks one detector: time per heartbeat, time per `suspicion()` call, and memory. */
+
 import { freemem } from 'node:os';
 import { Bench, type Task } from 'tinybench';
 import { type Detector, getMeasuringContext } from '../../../base/detector.ts';
@@ -6,9 +7,15 @@ import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { loadDetector } from '../load.ts';
+import type { ObserverSubject } from '../observers/host.ts';
+import { listRehearsedPeers } from '../observers/rehearsal.ts';
+import { hostTurns } from '../observers/virtual-observer.ts';
 import { createHeartbeatFeeder, feedHeartbeats, type SyntheticHeartbeats } from './hear.ts';
 import { measureBytesPerInstance } from './memory.ts';
+import { ObserverLoad } from './observer-load.ts';
+import { measureObserverMemory } from './observer-memory.ts';
 import type { CallTimingStats, DetectorBenchMetrics, DetectorMemoryUsage } from './result.ts';
+import { measureScaling } from './scaling.ts';
 
 /**
  * The number of detector calls that are timed together as one sample. A judgement call: the number is large
@@ -24,6 +31,9 @@ const SETTLING_HEARTBEATS = 100;
 /** The time budget for creating and filling the detectors of the memory measurement. */
 const MAX_FILL_TIME_MS: Ms = 5000;
 const MAX_TOTAL_INSTANCE_BYTES = 2 ** 30;
+const TIMED_PEERS = 100;
+/** An observer is also measured with these numbers of peers, if the requested number is larger. */
+const SCALING_PEERS = [10, 1000];
 
 /** The options for benchmarking one detector in a thread. */
 export interface DetectorBenchmarkOptions {
@@ -42,23 +52,22 @@ export async function benchmarkDetector({
   time,
   peers,
 }: DetectorBenchmarkOptions): Promise<DetectorBenchMetrics> {
+  const definition = candidate && (await loadDetector(candidate));
+  const settleCount = window + SETTLING_HEARTBEATS;
+  if (definition?.monitor) {
+    const subject = { definition, params: candidate!.params, interval: BENCHMARK_HEARTBEAT_INTERVAL_MS };
+    return benchmarkObserver(subject, settleCount, time, peers);
+  }
   const random = new Rng(seed, 'bench');
   const heartbeats = generateSyntheticHeartbeats(random, SYNTHETIC_HEARTBEAT_COUNT);
-  const create = candidate ? await loadDetectorFactory(candidate) : (): Detector => new LastArrival();
-  const settleCount = window + SETTLING_HEARTBEATS;
+  const context = definition && getMeasuringContext(definition, BENCHMARK_HEARTBEAT_INTERVAL_MS);
+  const create = (): Detector => definition?.create(candidate!.params, context!) ?? new LastArrival();
   const createSettled = (): Detector => {
     const detector = create();
     feedHeartbeats(detector, heartbeats, 0, settleCount);
     return detector;
   };
-  const bench = new Bench({
-    time,
-    iterations: 10,
-    warmupTime: time / 4,
-    warmupIterations: 2,
-    subtractTimerOverhead: true,
-    throws: true,
-  });
+  const bench = createBench(time);
   const feedNext = createHeartbeatFeeder(createSettled(), heartbeats, settleCount);
   bench.add('heartbeat', () => feedNext(CALLS_PER_SAMPLE));
   if (create().suspicion)
@@ -70,10 +79,43 @@ export async function benchmarkDetector({
   return { heartbeat: heartbeat!, suspicion: suspicion ?? null, state };
 }
 
-async function loadDetectorFactory(candidate: Candidate): Promise<() => Detector> {
-  const definition = await loadDetector(candidate);
-  const context = getMeasuringContext(definition, BENCHMARK_HEARTBEAT_INTERVAL_MS);
-  return () => definition.create(candidate.params, context);
+function createBench(time: Ms): Bench {
+  return new Bench({
+    time,
+    iterations: 10,
+    warmupTime: time / 4,
+    warmupIterations: 2,
+    subtractTimerOverhead: true,
+    throws: true,
+  });
+}
+
+/** A monitor is measured like an observer, but its cost does not depend on the other peers. */
+async function benchmarkObserver(
+  subject: ObserverSubject,
+  settleCount: number,
+  time: Ms,
+  peers: number,
+): Promise<DetectorBenchMetrics> {
+  const heartbeat = await hostTurns(() => {
+    const load = new ObserverLoad(subject, listRehearsedPeers(TIMED_PEERS));
+    load.advance(settleCount);
+    // A sample must contain the sweeps too, and a prober may skip intervals.
+    const intervals = Math.max(
+      CALLS_PER_SAMPLE / TIMED_PEERS,
+      Math.ceil(load.findLongestDelay() / subject.interval),
+    );
+    const perSample = (intervals * load.messages) / settleCount;
+    const [task] = createBench(time)
+      .add('heartbeat', () => load.advance(intervals), { async: false })
+      .runSync();
+    return toNanosecondsPerCall(task!, Math.max(1, perSample));
+  });
+  const limits = { heartbeats: settleCount, maxPeers: peers, time: MAX_FILL_TIME_MS / 5 };
+  const figures = { heartbeat, suspicion: null, state: await measureObserverMemory(subject, limits) };
+  if (!subject.definition.observer) return figures;
+  const sizes = [...SCALING_PEERS.filter((size) => size < peers), peers];
+  return { ...figures, scaling: await measureScaling(subject, sizes, time) };
 }
 
 /** The baseline detector, which only stores the last arrival time. */

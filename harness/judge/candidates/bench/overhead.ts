@@ -92,10 +92,9 @@ function whyNotMeasured(uses: readonly ConfigurationToMeasure[]): string | undef
   return whyImpossible(uses[0]!.candidate) ?? uses.find((use) => use.notMeasured !== undefined)?.notMeasured;
 }
 
-function whyImpossible({ file, pattern, modelOf, isMonitor }: Candidate): string | undefined {
+function whyImpossible({ file, pattern, modelOf }: Candidate): string | undefined {
   if (isRealSystem(pattern)) return 'flatline cannot measure the detector inside a real system';
   if (modelOf !== undefined) return 'a model does not have the overhead of the real system';
-  if (pattern?.kind === 'observer' && !isMonitor) return 'an observer runs only in its own trials';
   if (hidesHeartbeats(pattern)) return 'this protocol does not use a detector';
   if (isExternalProgram(file)) return 'the detector is an external program';
   if (isObjectDetector(file))

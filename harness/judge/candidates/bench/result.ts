@@ -30,11 +30,34 @@ export interface DetectorMemoryUsage {
   readonly heartbeats: number;
 }
 
+/** The cost of an observer with one number of peers. */
+export interface ScalingPoint {
+  readonly peers: number;
+  /** The CPU time per heartbeat or probe, with all timers, sweeps and promises. */
+  readonly nanosecondsPerMessage: number;
+  /** The share of one core, at the heartbeat interval of the benchmark. */
+  readonly coreShare: number;
+  /** The memory of the whole observer. */
+  readonly bytes: number;
+  /** The longest time of one heartbeat, or of timers that are due together. */
+  readonly longestBlock: Ms;
+}
+
+export interface ObserverScaling {
+  readonly points: readonly ScalingPoint[];
+  /** The numbers of peers that would have taken too long. */
+  readonly leftOut: readonly number[];
+  /** Whether each peer costs clearly more in the largest cluster. */
+  readonly growsFasterThanPeers: boolean;
+}
+
 export interface DetectorBenchMetrics {
   readonly heartbeat: CallTimingStats;
   /** The time to compute the suspicion level, or null if the detector has no suspicion level. */
   readonly suspicion: CallTimingStats | null;
   readonly state: DetectorMemoryUsage;
+  /** Set for an observer. */
+  readonly scaling?: ObserverScaling;
 }
 
 export interface BenchRow extends DetectorBenchMetrics {

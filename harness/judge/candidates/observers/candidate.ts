@@ -86,7 +86,7 @@ export async function hostIfNeeded(
   if (replay.kind === 'refused') throw replay.refusal.about(label, file);
   if (canHost && (replay.kind !== 'exact' || failsProbesOfReplay(definition, params, interval)))
     return host();
-  if (canHost && hosting.isLive) return { ...(await host()), isMonitor: true };
+  if (canHost && hosting.isLive) return host();
   if (replay.kind === 'inexact') throw new InexactReplayRefusal(replay.why, obstacle?.fix).about(label, file);
   return undefined;
 }
