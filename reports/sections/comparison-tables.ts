@@ -21,6 +21,7 @@ import {
   defineTextColumn,
   type TableBlock,
 } from '../model.ts';
+import { formatByteSize, formatCpuTime } from '../wording/quantities.ts';
 import { describePriceBases } from '../wording/traffic-price.ts';
 import { formatTrafficMetric } from './comparison-traffic.ts';
 import { formatRatioAsChange } from './ratio.ts';
@@ -206,13 +207,14 @@ export function formatComparedValue(
 ): string {
   if (isTrafficMetric(metric))
     return value === null ? 'not measured' : formatTrafficMetric({ metric }, value);
+  if (unit === 'us') return value === null ? 'too slow' : formatCpuTime(1000 * value);
   if (value === null) return '–';
   if (metric === CHECK_METRIC) return value === 0 ? 'met' : 'not met';
   if (unit === 'ms') return formatDurationSpaced(value);
   if (unit === '1/h')
     return `${formatRate(value, toRateScale({ rateUnit, clusterLinks }))}${clusterLinks ? ' per cluster' : ''}`;
   if (unit === 'share') return value < 0.5 ? formatPercent(value) : formatPercentWithNines(value);
-  return unit === 'B' ? `${formatThreeDigits(value)} B` : formatThreeDigits(value);
+  return unit === 'B' ? formatByteSize(value) : formatThreeDigits(value);
 }
 
 /** Formats the confidence interval of a change, as in "+5% … +12%". */

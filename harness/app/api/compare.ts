@@ -169,7 +169,8 @@ async function resolveSide(
   name: string,
   runs: string,
 ): Promise<ComparisonSide | CodeVersion> {
-  if (given instanceof RunResult) return resultToComparisonSide(given.json, name, `run ${given.json.id}`);
+  if (given instanceof RunResult)
+    return resultToComparisonSide(given.json, name, `run ${given.json.id}`, given.measured);
   if (typeof given !== 'string') return given;
   const recovered = await recoverRun(given, runs);
   return recovered

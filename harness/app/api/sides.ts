@@ -2,6 +2,7 @@
  * Resolves an argument of `flatline compare` to a saved result, a commit or the working tree. Runs the
  * scenarios for a commit or the working tree.
  */
+
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, extname, join, relative, resolve, sep } from 'node:path';
@@ -19,6 +20,7 @@ import { isFilePath } from '../../judge/candidates/resolve.ts';
 import { baselineToComparisonSide, isBaselineFile, readBaseline } from '../../judge/compare/baseline.ts';
 import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare/result.ts';
 import { rejectNonRunOutput } from '../../judge/stored/other-output.ts';
+import { readStoredOverhead } from '../../judge/stored/overhead.ts';
 import { readStoredResult } from '../../judge/stored/result.ts';
 import { isScenarioPath } from '../../run/scenario/find.ts';
 import { findResultFile } from '../../trace/run-folder.ts';
@@ -50,8 +52,8 @@ export async function findComparisonSide(name: string, out: string): Promise<Com
   if (statSync(name, { throwIfNoEntry: false })?.isFile() && isBaselineFile(name))
     return baselineToComparisonSide(readBaseline(name), name);
   if (findResultFile(name, out) !== undefined) {
-    const { result } = readStoredResult(name, out);
-    return resultToComparisonSide(result, name, `run ${result.id}`);
+    const { result, folder } = readStoredResult(name, out);
+    return resultToComparisonSide(result, name, `run ${result.id}`, readStoredOverhead(result, folder));
   }
   const commit = repository && (await findCommit(name));
   if (commit) return { name, commit, root: repository };
@@ -95,7 +97,13 @@ export async function runCodeVersion(
     if (commit) await checkOut(version, checkout, stop);
     const out = join(temporary, 'out');
     await runFlatline(version, commit ? checkout : root, out, args, stop);
-    return resultToComparisonSide(readNewResult(version, out), name, describeCodeVersion(version));
+    const { result, folder } = readNewResult(version, out);
+    return resultToComparisonSide(
+      result,
+      name,
+      describeCodeVersion(version),
+      readStoredOverhead(result, folder),
+    );
   } finally {
     process.off('exit', remove);
     remove();
@@ -203,9 +211,9 @@ function realSystemError(version: CodeVersion, projects: readonly string[]): Fla
  * Reads the result of running a commit or the working tree. When commits of flatline itself are compared, an
  * old commit may write a format that this version cannot read.
  */
-function readNewResult(version: CodeVersion, out: string): Result {
+function readNewResult(version: CodeVersion, out: string): { result: Result; folder: string } {
   try {
-    return readStoredResult('latest', out).result;
+    return readStoredResult('latest', out);
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
     const what = `cannot read the result of ${describeCodeVersion(version)}: ${error.message}`;

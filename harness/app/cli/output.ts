@@ -87,7 +87,7 @@ export async function saveAndReportRun(
   if (baselineName !== undefined && hasBailed)
     log('the baseline was not updated, because --bail met a failure');
   else if (baselineName !== undefined)
-    saveBaseline(baselineName, resultToComparisonSide(result, result.id, 'run'), log);
+    saveBaseline(baselineName, resultToComparisonSide(result, result.id, 'run', measured), log);
   if (reports.unwritten) return;
   // Do not delete old runs that may still be needed. Other shards may be waiting to be merged, and a project
   // may replay the trace of an earlier run.

@@ -7,16 +7,14 @@ import type { Result } from '../../base/result.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 
 const estimate = z.object({ value: z.number().nullable() });
-const storedSchema = z.object({
-  detectors: z.array(
-    z.object({
-      label: z.string(),
-      cpuPerHeartbeat: estimate.optional(),
-      memoryPerPeer: estimate.optional(),
-      notMeasured: z.string().optional(),
-    }),
-  ),
+export const detectorOverheadSchema: z.ZodType = z.object({
+  label: z.string(),
+  cpuPerHeartbeat: estimate.optional(),
+  cpuReference: z.number().positive().optional(),
+  memoryPerPeer: estimate.optional(),
+  notMeasured: z.string().optional(),
 });
+const storedSchema = z.object({ detectors: z.array(detectorOverheadSchema) });
 
 /**
  * Reads the detectors' CPU time and memory from a run's directory. Returns undefined if the directory has no
