@@ -129,8 +129,8 @@ export interface TableCell {
   /** A line of code below the name of a row, such as the setting to paste. Every format shows it. */
   readonly detail?: string;
   /**
-   * The length of the cell's bar, as a fraction of the column's largest value. Only the column that ranks the
-   * rows has bars.
+   * The length of the cell's bar, as a fraction of the column's largest value. The column that ranks the rows
+   * has bars, and so have the costs.
    */
   readonly bar?: number;
   /** The symbol that stands for the row in a chart, and the name of its colour in the page's palette. */
@@ -150,8 +150,8 @@ export interface TableCell {
 export interface TableBlock extends Importance {
   readonly kind: 'table';
   readonly title?: string;
-  /** Set if the table belongs to the line above it, so that a terminal leaves no gap. */
-  readonly continues?: true;
+  /** Set if the full report has the table too, so that a review can leave it out. */
+  readonly isDetail?: true;
   /** The table's columns. The first column names the rows. */
   readonly columns: readonly TableColumn[];
   /** The table's rows, the most important first. */

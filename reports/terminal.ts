@@ -63,8 +63,7 @@ function renderScreen(
 ): string {
   const render = (blocks: readonly ReportBlock[]): string[] =>
     fitDrawings(selectEssentials(blocks), drawingWidth).flatMap((block) => {
-      if (block.kind === 'table')
-        return [...(block.continues ? [] : ['']), ...renderTable(block, style, width, 'brief')];
+      if (block.kind === 'table') return ['', ...renderTable(block, style, width, 'brief')];
       const lines = renderBlock(block, style, width);
       return block.kind === 'details' ? ['', ...lines] : lines;
     });

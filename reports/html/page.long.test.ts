@@ -65,7 +65,7 @@ describeInChromium((openPage) => {
     expect(await page.locator('h2:visible, .folded h2').allInnerTexts()).toEqual([
       'Detection time against false positives',
       'Ranking',
-      'Counts and costs',
+      'Further figures',
       'Timeline of the live trial',
       'Sample size and warnings',
       'All metrics',

@@ -4,7 +4,7 @@
  */
 
 import type { DetectorOverhead, MeasuredOverhead } from '../../harness/base/measured.ts';
-import { unique } from '../../harness/base/stats/arrays.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import {
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
@@ -12,7 +12,7 @@ import {
 import { priceConfiguration, priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
 import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/totals/summary.ts';
-import type { ColumnDefinition, LabelledValue, ReportBlock } from '../model.ts';
+import type { LabelledValue, ReportBlock, TableBlock } from '../model.ts';
 import { buildTable, createTextBlock, defineNumberColumn, defineTextColumn } from '../model.ts';
 import {
   formatByteRate,
@@ -46,50 +46,91 @@ function findWithSharedTraffic({
   return configurations.find(({ traffic }) => traffic?.per === 'link');
 }
 
-/** States the traffic per link, and the CPU time and memory of each row: in a table, unless all rows are alike. */
+/** States the traffic, memory and CPU time of a single configuration in a line, and those of several in a table. */
 export function buildOverheadLine(
   group: ScenarioGroup,
   measured: MeasuredOverhead | undefined,
 ): ReportBlock[] {
-  const configuration = findWithSharedTraffic(group);
+  const table = buildCostTable(group, measured);
   const rows = selectConfigurationsForTable(group);
-  const isTried = rows.some((row) => !row.cluster && findCosts(row, measured));
-  const formatCpu = (row: ConfigurationSummary): string =>
-    formatCost(row, measured, 'cpuPerHeartbeat', formatCpuTime) ?? NOT_MEASURED;
-  const formatMemory = (row: ConfigurationSummary): string =>
-    formatCost(row, measured, 'memoryPerPeer', formatByteSize) ?? NOT_MEASURED;
-  const costs = unique(
-    rows.map((row) => `Memory: ${formatMemory(row)}. CPU per heartbeat: ${formatCpu(row)}.`),
-  );
+  const monitorNotes = describeMonitorMemory(rows, measured);
+  if (table && rows.length > 1) return [{ ...table, notes: monitorNotes, isDetail: true }];
+  const configuration = findWithSharedTraffic(group);
+  const formatOwn = (cost: Cost): string => formatCost(cost, rows[0]!, measured);
   const sentences = [
     ...(configuration ? [`Overhead per link: ${formatLinkTraffic(configuration)}.`] : []),
-    ...(isTried && costs.length === 1 ? costs : []),
-  ];
-  const table = buildTable(rows, [
-    defineTextColumn('overhead of', ({ name }) => name),
-    defineNumberColumn('memory per peer', formatMemory),
-    defineNumberColumn('CPU per heartbeat', formatCpu),
-  ]);
-  return [
-    ...(sentences.length > 0 ? [createTextBlock(sentences.join(' '))] : []),
-    ...(isTried && costs.length > 1
-      ? [{ ...table, ...(configuration && { continues: true as const }) }]
+    ...(table
+      ? [`Memory: ${formatOwn(MEMORY)}. CPU per heartbeat: ${formatOwn(CPU_TIME)}.`, ...monitorNotes]
       : []),
   ];
+  return sentences.length > 0 ? [createTextBlock(sentences.join(' '))] : [];
 }
 
-const NOT_MEASURED = 'not measured';
+interface Cost {
+  readonly head: string;
+  read(
+    configuration: ConfigurationSummary,
+    measured: MeasuredOverhead | undefined,
+  ): number | null | undefined;
+  format(value: number, configuration: ConfigurationSummary): string;
+}
 
-type CostKey = 'memoryPerPeer' | 'cpuPerHeartbeat';
+const TRAFFIC: Cost = {
+  head: 'traffic per link',
+  read: (configuration) =>
+    configuration.traffic?.per === 'link' ? priceConfiguration(configuration)?.bytesPerSecond : undefined,
+  format: (_, configuration) => formatLinkTraffic(configuration),
+};
+const MEMORY: Cost = {
+  head: 'memory per peer',
+  read: (configuration, measured) => findCosts(configuration, measured)?.memoryPerPeer?.value,
+  format: formatByteSize,
+};
+const CPU_TIME: Cost = {
+  head: 'CPU per heartbeat',
+  read: (configuration, measured) => findCosts(configuration, measured)?.cpuPerHeartbeat?.value,
+  format: formatCpuTime,
+};
 
 function formatCost(
-  configuration: ConfigurationSummary,
+  { read, format }: Cost,
+  row: ConfigurationSummary,
   measured: MeasuredOverhead | undefined,
-  key: CostKey,
-  format: (value: number) => string,
-): string | undefined {
-  const value = findCosts(configuration, measured)?.[key]?.value;
-  return typeof value === 'number' ? format(value) : undefined;
+): string {
+  const value = read(row, measured);
+  return typeof value === 'number' ? format(value, row) : 'not measured';
+}
+
+/** Returns undefined if the run tried to measure none of the group's configurations. */
+export function buildCostTable(
+  group: ScenarioGroup,
+  measured: MeasuredOverhead | undefined,
+): TableBlock | undefined {
+  const rows = selectConfigurationsForTable(group);
+  if (!rows.some((row) => !row.cluster && findCosts(row, measured))) return undefined;
+  const hasTraffic = rows.some((row) => TRAFFIC.read(row, measured) !== undefined);
+  const columns = [...(hasTraffic ? [TRAFFIC] : []), MEMORY, CPU_TIME].map((cost) => {
+    const largest = findMax(rows.map((row) => cost.read(row, measured) ?? 0));
+    return defineNumberColumn<ConfigurationSummary>(cost.head, (row) => {
+      const value = cost.read(row, measured);
+      return { text: formatCost(cost, row, measured), ...(value && { bar: value / largest }) };
+    });
+  });
+  const notes = [
+    'Memory and CPU time are those of the detector alone, on this run’s host, and vary between runs.',
+    ...describeMonitorMemory(rows, measured),
+    ...describeMissingCosts(rows, measured),
+  ];
+  return { ...buildTable(rows, [defineTextColumn('overhead of', ({ name }) => name), ...columns]), notes };
+}
+
+function describeMonitorMemory(
+  rows: readonly ConfigurationSummary[],
+  measured: MeasuredOverhead | undefined,
+): string[] {
+  return rows.some((row) => findCosts(row, measured)?.hasInstancePerPeer)
+    ? ['A monitor’s memory is a whole instance for each peer. An observer shares one among all peers.']
+    : [];
 }
 
 function formatLinkTraffic(configuration: ConfigurationSummary): string {
@@ -123,30 +164,11 @@ function buildNodeFacts({ rows }: ConfigurationSummary): LabelledValue[] {
   return busiest ? [['overhead per node', `${formatPrice(busiest.price)} (${busiest.topology})`]] : [];
 }
 
-export function defineDetectorCostColumns(
-  measured: MeasuredOverhead | undefined,
-): ColumnDefinition<ConfigurationSummary>[] {
-  const defineColumn = (
-    head: string,
-    key: CostKey,
-    format: (value: number) => string,
-  ): ColumnDefinition<ConfigurationSummary> => ({
-    head,
-    minor: true,
-    definition: 'The detector alone, in Node.js on this run’s host. flatline bench is more precise.',
-    cell: (configuration) => formatCost(configuration, measured, key, format) ?? '–',
-  });
-  return [
-    defineColumn('memory per peer', 'memoryPerPeer', formatByteSize),
-    defineColumn('CPU per heartbeat', 'cpuPerHeartbeat', formatCpuTime),
-  ];
-}
-
 /**
  * Explains the empty cells in the columns for memory and CPU time. Protocols and systems are left out,
  * because they need not have a detector.
  */
-export function describeMissingCosts(
+function describeMissingCosts(
   shown: readonly ConfigurationSummary[],
   measured: MeasuredOverhead | undefined,
 ): string[] {

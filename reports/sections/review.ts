@@ -28,9 +28,8 @@ export function buildReview(
   const fromScreen = selectEssentials([
     ...(answer === undefined ? [] : [createTextBlock(conclusion, verdict)]),
     ...omitShownContent(belowTitle, [heading]),
-    // The details have the figures of a table that only continues a line.
     ...head
-      .filter((block) => block.kind !== 'table' || !block.continues)
+      .filter((block) => block.kind !== 'table' || !block.isDetail)
       .map((block) => (block.kind === 'table' ? narrowTable(block) : block)),
     ...(answer === undefined ? aboveTitle : aboveTitle.map(closeEvidence)),
   ]);

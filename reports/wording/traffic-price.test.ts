@@ -81,9 +81,11 @@ test('counts the fragments of a large heartbeat, and nothing for a silent link',
 });
 
 test.each([
-  [2, 'Memory: not measured. CPU per heartbeat: under 100 ns.'],
-  [1, 'fixed 1s not measured under 100 ns fixed 2s not measured not measured'],
-  [0, 'CPU per heartbeat: not measured.'],
+  [
+    2,
+    'fixed 1s 10 msg/s, 920 B/s over UDP not measured 50 ns fixed 2s 10 msg/s, 920 B/s over UDP not measured 50 ns',
+  ],
+  [1, 'not measured 50 ns fixed 2s 10 msg/s, 920 B/s over UDP not measured not measured'],
 ])('with the CPU time of %d of 2 detectors, the overhead says "%s"', (count, text) => {
   const [group] = groupScenarios(buildSweep('oneshot', 'link').scenarios);
   const detectors = group.configurations.map(({ label }, i) =>

@@ -154,9 +154,9 @@ describeInChromium((openPage) => {
     };
     const files = await renderReportFiles({ ...buildRunReport(sweep.result), measured }, ['html']);
     const { page } = await openPage(files['report.html']!);
-    const costs = await page.getByRole('region', { name: 'Counts and costs' }).innerText();
-    expect(costs).toMatch(/141 B\s+(under 100 ns|100 ns to 1 µs)/);
-    expect(costs).toMatch(/11 kB\s+(under 100 ns|100 ns to 1 µs)/);
+    const costs = await page.getByRole('region', { name: 'Overhead' }).innerText();
+    expect(costs).toMatch(/141 B\s+[\d.]+ ns/);
+    expect(costs).toMatch(/11 kB\s+[\d.]+ ns/);
     await page.locator('.notes summary:visible').click();
     const ranking = await page.locator('.ranking').innerText();
     expect(ranking).toContain('not measured for fixed 2400ms: the run was interrupted.');

@@ -12,6 +12,7 @@ export const overheadCss = `
 .overhead th:first-child,.overhead .words{text-align:left}
 .overhead tbody th{overflow-wrap:anywhere;min-width:5.5em}
 .overhead small{display:block;font-size:12px;font-weight:400}.overhead small:not(.bad){color:var(--soft)}
+.costs{font-size:15px;table-layout:fixed}.costs i{display:block;height:6px;margin:4px 0 0 auto;border-radius:3px;background:var(--soft)}
 .links{font-size:15px}.links tbody th{font-weight:600}.links .words{padding-left:3%}
 .overhead .say{margin-top:12px;font-size:14px;max-width:60em}
 .cards{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,320px),1fr));gap:32px 48px;margin-top:40px;font-size:14px}
