@@ -7,6 +7,7 @@ export const SCENARIO_NEEDS = {
   'event-stream': 'A connection system that was seen to connect by an event stream.',
   'short-delays': 'Settings with which no latency exceeds 7 minutes, at which TCP gives up.',
   detector: 'Detectors that you name. A `promise` is then the timeout that flatline measures for each.',
+  observer: 'With `detector`: one that runs as an observer. Only those are judged.',
   peers: 'A cluster of two nodes or more. A single node is an error.',
   leader: 'A cluster that elects a leader.',
   coordinator:
@@ -34,6 +35,8 @@ export const SCENARIO_ADAPTATIONS = {
   'one-day': 'A detector’s last phase ends when the trial has lasted a day, which is the limit.',
   'undamped-calm':
     'The last phase lasts at most a million intervals, and only 20 if no detector is seen to damp flaps.',
+  situation:
+    'It gives no warnings, no table adds it to other scenarios, and `compare` judges it phase by phase.',
   'three-trials': 'Simulated programs get at least three trials by default, which may be identical.',
 } as const;
 

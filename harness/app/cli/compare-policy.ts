@@ -49,7 +49,8 @@ function toPathArgument(file: string): string {
  */
 export function omitNewVaryingScenarios(side: ComparisonSide, { onlyB }: CompareResult): ComparisonSide {
   const scenarios = side.scenarios.filter(
-    ({ name, isTimedForDetector }) => !(isTimedForDetector && onlyB.includes(name)),
+    ({ name, isTimedForDetector, isSituation }) =>
+      !(isTimedForDetector && !isSituation && onlyB.includes(name)),
   );
   return { ...side, scenarios };
 }

@@ -42,6 +42,13 @@ test('the limit is twice the measured rate, which is printed', async () => {
   expect(limit / measured).toBeCloseTo(2, 0);
 });
 
+test('the situations get their lengths from the timeout', async () => {
+  const { cwd } = await init(['-d', 'fixed:timeout=45s', '--interval', '10s']);
+  expect(readFileSync(join(cwd, 'flatline.config.ts'), 'utf8')).toContain(
+    "situations: { ...production, timeout: '45s' }",
+  );
+});
+
 test('a flapping detector is refused, and nothing is written', async () => {
   const { cwd, exitCode, stderr } = await init(['-d', 'fixed:timeout=1010ms']);
   expect([exitCode, readdirSync(cwd)]).toEqual([64, []]);

@@ -24,6 +24,8 @@ export interface DetectorScenarios {
   readonly live: string;
   /** The length of the live trial. */
   readonly liveTime: Ms;
+  /** The p99 detection time of a young detector, which stands for its timeout. */
+  readonly timeout: Ms;
   /** What was measured, and the limits that follow from it. */
   readonly summary: string;
 }
@@ -75,8 +77,9 @@ export async function fitScenarios(
     [['faults', 0, 'at'], (55 / 60) * duration],
   ]);
   const unlimited = { ...simulated.toJS(), name: 'first', thresholds: {}, trials: 1 };
+  const { detection } = readFigures(await simulate(unlimited, detector, signal));
   const guess: Limits = {
-    detection: chooseDetectionLimit(readFigures(await simulate(unlimited, detector, signal)).detection),
+    detection: chooseDetectionLimit(detection),
     perHour: Math.max(MIN_RATE_PER_HOUR, HOUR / (PROVABLE_HEARTBEATS * interval)),
   };
   const settled = await raiseLimitsUntilMet(production, guess, signal, (limits) => {
@@ -94,6 +97,7 @@ export async function fitScenarios(
     simulated: render(simulated, 'scenarios'),
     live: render(live, 'scenarios/live'),
     liveTime,
+    timeout: Math.round(roundUp(detection)),
     summary: summarize(settled),
   };
 }

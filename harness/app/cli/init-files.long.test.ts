@@ -58,9 +58,11 @@ test('creates a project that runs, with a workflow that works from end to end', 
   expect(simulated.summary).toMatch(/^# PASS {2}\d+ checks[\s\S]*\| my-detector .*\| ✅ pass \|/);
   expect(simulated.summary).not.toContain('inconclusive');
   const { scenarios } = await findSuite('ci');
+  const forObservers = ['ci-peers', 'ci-observer'];
   expect(listLatestTitles()).toEqual([
-    ...scenarios.map((name) => `ci › ${name}`),
+    ...scenarios.filter((name) => !forObservers.includes(name)).map((name) => `ci › ${name}`),
     'simulated › first',
+    ...(await findSuite('situations')).scenarios.map((name) => `simulated › ${name}`),
     'live › gate',
   ]);
   expect(readFileSync(join(cwd, '.flatline/latest/junit.xml'), 'utf8')).toContain(

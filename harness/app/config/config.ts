@@ -20,8 +20,10 @@ import {
 } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { readTextFile } from '../../base/util/text-files.ts';
+import { duration } from '../../base/util/unit-schemas.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { loadBuiltInSuites, type ScenarioSuite, suiteHasRunOptions } from '../../run/scenario/find.ts';
+import { fileIntervalsSchema } from '../../run/scenario/interval-option.ts';
 import {
   DEFAULT_INCONCLUSIVE_POLICY,
   inconclusivePolicySchema,
@@ -32,6 +34,16 @@ const PROJECT_NAME_PATTERN = /^[A-Za-z][A-Za-z0-9_-]{0,39}$/;
 /** Matches a system that is a file: its extension comes before any settings. */
 const SYSTEM_FILE_PATTERN = /^[^=]*\.[cm]?[jt]sx?(:|$)/;
 const optionalStringList = z.array(z.string().min(1)).min(1).optional();
+
+const situationsSchema = z.strictObject({
+  detectors: z.array(z.string().min(1)).min(1).describe('Detectors to record, in the same syntax as `-d`.'),
+  interval: fileIntervalsSchema.describe('Their heartbeat interval.'),
+  timeout: duration
+    .refine((ms) => ms > 0, { error: 'must be longer than 0' })
+    .describe(
+      'About the longest time that they take to detect a crash. It gives the lengths of all faults, so keep it when you edit a detector.',
+    ),
+});
 
 export const projectSchema = z
   .strictObject({
@@ -55,6 +67,11 @@ export const projectSchema = z
     kernelNetwork: runOptionDefinitions.kernelNetwork.project,
     network: runOptionDefinitions.network.project,
     suite: runOptionDefinitions.suite.project,
+    situations: situationsSchema
+      .optional()
+      .describe(
+        'Also simulates the suite `situations`, which `compare` judges. No other key of the project, and no threshold of the file, applies to it.',
+      ),
     traces: optionalStringList.describe(
       'Traces to replay instead of scenarios. Each entry is a path or glob that matches .fltrace files, trials or runs, relative to the config file.',
     ),
@@ -71,7 +88,7 @@ export const projectSchema = z
     failOnWarnings: runOptionDefinitions.failOnWarnings.project,
     thresholds: thresholdsSchema,
   })
-  .refine(({ scenarios, suite, traces }) => scenarios ?? suite ?? traces, {
+  .refine(({ scenarios, suite, situations, traces }) => scenarios ?? suite ?? situations ?? traces, {
     error: 'nothing to run: add `scenarios`, a `suite` or `traces`',
   });
 
@@ -254,6 +271,7 @@ function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
       [
         'scenarios',
         'suite',
+        'situations',
         'cluster',
         'system',
         'settings',

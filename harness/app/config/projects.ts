@@ -407,12 +407,9 @@ async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig):
   const lists = await Promise.all(
     scenarios.map((text, i) => scenarioPaths(text, config.folder, place('scenarios', i))),
   );
-  const inSuite = suite === undefined ? [] : (await findSuite(suite)).scenarios;
   const paths = [
     ...lists.flat(),
-    ...(await Promise.all(
-      inSuite.map(async (name) => resolveScenarioPath(await referToBuiltInScenario(name))),
-    )),
+    ...(suite === undefined ? [] : await listSuitePaths(suite)),
     ...traces.flatMap((text, i) => tracePaths(text, config.folder, place('traces', i))),
   ];
   const projectOptions = {
@@ -444,7 +441,37 @@ async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig):
   );
   await rejectUnknownScenarioNames(project.knownFailures ?? [], refs, place('knownFailures'));
   await rejectUnknownWarnings(project.failOnWarnings ?? [], refs, place('failOnWarnings'));
-  return refs;
+  return [
+    ...refs,
+    ...(await resolveSituationRefs(config, project, context, place('situations', 'detectors'))),
+  ];
+}
+
+async function listSuitePaths(suite: string): Promise<string[]> {
+  const { scenarios } = await findSuite(suite);
+  return Promise.all(scenarios.map(async (name) => resolveScenarioPath(await referToBuiltInScenario(name))));
+}
+
+/** The limits and lengths of a project are meant for its own network, so its situations get none of them. */
+async function resolveSituationRefs(
+  { folder }: LoadedConfig,
+  { situations }: ProjectConfig,
+  ofProject: ProjectContext,
+  where: string,
+): Promise<ScenarioRef[]> {
+  if (!situations) return [];
+  const { detectors, interval, timeout } = situations;
+  const own = { detectors: parseDetectorInputs(detectors, folder, where), interval };
+  const context = { ...ofProject, own, fixedTimeout: timeout };
+  return Promise.all(
+    (await listSuitePaths('situations')).map(async (path) => ({
+      context,
+      cluster: 'simulated' as const,
+      written: path,
+      path,
+      name: await readScenarioName(path),
+    })),
+  );
 }
 
 /**

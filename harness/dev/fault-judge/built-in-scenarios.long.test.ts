@@ -52,6 +52,8 @@ describe.each([
     const system = written.needs?.includes('detector') ? { interval: 1000, timeout: 4000 } : undefined;
     // Models would bring heartbeats that the text does not describe.
     if (system || written.detectors?.includes('systems')) text.detectors = ['fixed:timeout=5s'];
+    // The faults are the same for a detector that is no observer.
+    if (system) text.needs = written.needs.filter((need) => need !== 'observer');
     const flags = written.heartbeat?.pattern ? { trials: 1, patterns: ['push'] } : { trials: system ? 5 : 2 };
     const judgement = new FaultJudgement();
     for (const trial of await simulateScenarioText(text, flags))

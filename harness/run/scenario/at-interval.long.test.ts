@@ -17,8 +17,8 @@ const REFUSED = 'equal-traffic';
 const DRAWN = 'chaos';
 /** These scenarios need a real system, which sets its own interval too. */
 const forSystems = [...(await findSuite('connection')).scenarios, ...(await findSuite('cluster')).scenarios];
-/** These scenarios ask for a verdict at each interval, and are timed for it. */
-const forDetectors = (await findSuite('ci')).scenarios;
+/** These scenarios are timed for their detector at each interval. */
+const forDetectors = [...(await findSuite('ci')).scenarios, ...(await findSuite('situations')).scenarios];
 /** The models in these scenarios have their systems' intervals, and refuse a sweep. */
 const forModels = (await findSuite('systems')).scenarios;
 const names = (await listBuiltInScenarios()).filter(

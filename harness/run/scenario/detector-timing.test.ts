@@ -7,7 +7,9 @@ import * as monitors from '../../dev/testing/subjects/monitors.js';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { findSuite } from './find.ts';
 
-const { scenarios } = await findSuite('ci');
+/** These have their tests in `observer-scenarios.long.test.ts`. */
+const FOR_OBSERVERS = ['ci-peers', 'ci-observer'];
+const scenarios = (await findSuite('ci')).scenarios.filter((name) => !FOR_OBSERVERS.includes(name));
 
 /** Returns the names of the scenarios in which each detector has violated a check of this level. */
 async function listViolations(inputs, interval, level = 'fail') {

@@ -39,7 +39,7 @@ export function compactEvidenceForPooling({ columns: _, ...evidence }: Evidence)
  */
 export function poolScenarios(scenarios: readonly ScoredScenario[]): PooledResult[] {
   const sweptProjects = new Set(scenarios.flatMap(({ result }) => (result.sweep ? [result.project] : [])));
-  const poolable = scenarios.filter(({ result }) => !isSimulatedShortForm(result));
+  const poolable = scenarios.filter(({ result }) => !isSimulatedShortForm(result) && !result.isSituation);
   const groups = Map.groupBy(poolable, ({ result: { project, cluster, virtualTime, interval } }) =>
     JSON.stringify([project, cluster, virtualTime, sweptProjects.has(project) && interval]),
   );

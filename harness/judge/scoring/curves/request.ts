@@ -21,7 +21,10 @@ export function requestCurvesIfNeeded(
   // A fit needs curves whatever the reporters are, because its settings store them.
   const isNeeded = isRead || planned.fit !== undefined;
   const isRanked =
-    planned.cluster === 'simulated' && planned.repeats === undefined && !planned.scenario.chaos;
+    planned.cluster === 'simulated' &&
+    planned.repeats === undefined &&
+    !planned.scenario.chaos &&
+    !planned.isSituation;
   return isNeeded && isRanked ? { ...planned, hasCurves: true } : planned;
 }
 

@@ -110,7 +110,11 @@ export interface ConfigurationSummary extends Figures {
 /** Divides the valid scenarios of a run into groups, and summarises each. The result is cached per array. */
 export const groupScenarios = memoizeWeak(
   (scenarios: readonly ScenarioResult[]): readonly ScenarioGroup[] => {
-    const valid = scenarios.filter(({ invalid }) => invalid.length === 0);
+    // The faults of situations would drown the rates of the user's own network.
+    const hasOthers = scenarios.some(({ isSituation }) => !isSituation);
+    const valid = scenarios.filter(
+      ({ invalid, isSituation }) => invalid.length === 0 && !(isSituation && hasOthers),
+    );
     const liveRepeats = valid.filter((scenario) => isLiveRepeat(scenario, scenarios));
     const primary = valid.filter((scenario) => !liveRepeats.includes(scenario));
     const byConditions = Map.groupBy(primary, ({ project, cluster, virtualTime, interval }) =>
