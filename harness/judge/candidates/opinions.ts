@@ -8,6 +8,7 @@ import { blocksEventLoop, getStalledNode } from '../../base/effects.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Link, Ms } from '../../base/model/cluster.ts';
 import { lowerBound, partitionPoint } from '../../base/stats/arrays.ts';
+import { hasDeadlines } from '../../base/subject.ts';
 import { buildLinkClocks } from '../../trace/clocks.ts';
 import { findIncarnation, getTrialLookups } from '../../trace/lookups.ts';
 import { OpinionTimeline, TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
@@ -50,16 +51,17 @@ export function createOpinionSource(
   const counts = candidate.pattern?.counts;
   // A protocol that detects failures itself is the only candidate in its trials, so its opinions are at index
   // 0.
-  if (counts) return { counts, opinionsIn: (_trial, { opinions }) => opinions[0]! };
+  if (counts && !hasDeadlines(candidate.pattern))
+    return { counts, opinionsIn: (_trial, { opinions }) => opinions[0]! };
   return {
     counts: 'suspect',
     opinionsIn: (trial, observation, fresh, deadlines) => {
       const replay = (): readonly OpinionChange[] =>
         replayOpinions(trial, observation, fresh, definition, candidate, startReplay, deadlines);
-      if (isScoredByReplay(candidate) || trial.cluster === 'simulated') return replay();
+      if ((!counts && isScoredByReplay(candidate)) || trial.cluster === 'simulated') return replay();
       // A live trace has only the deadlines that have passed.
       if (deadlines) replay();
-      return observation.opinions[index] ?? [];
+      return observation.opinions[counts ? 0 : index] ?? [];
     },
   };
 }

@@ -2,6 +2,7 @@
 
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { FaultSpec, ScenarioBody } from '../../base/model/scenario.ts';
+import type { ObserverTraits } from '../../base/observer.ts';
 import { crashesAmidSteadyFaults } from '../../judge/scoring/assumed-crashes/scenarios.ts';
 import { CRASH_FAULTS } from '../../judge/scoring/trial/random-faults.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
@@ -29,7 +30,7 @@ export function addSampledCrashes(
   candidate: Candidate | undefined,
   isPauseLimited: boolean,
 ): ScenarioBody {
-  const timeout = candidate?.pattern?.kind === 'observer' ? candidate.pattern.traits.timeout : null;
+  const timeout = findRehearsedTimeout(candidate);
   if (!timeout || body.topology.shape !== 'star') return body;
   const [first, ...others] = body.phases;
   const isCrash = ({ fault }: FaultSpec): boolean => CRASH_FAULTS.includes(fault);
@@ -65,7 +66,7 @@ export function lengthenCrashesForObserver(
   candidate: Candidate | undefined,
   customFaults: FaultDefinitionsByName,
 ): ScenarioBody {
-  const timeout = candidate?.pattern?.kind === 'observer' ? candidate.pattern.traits.timeout : null;
+  const timeout = findRehearsedTimeout(candidate);
   // A scenario that needs a detector is timed for it already.
   if (!timeout || body.stretch === false || body.needs?.includes('detector')) return body;
   const { interval } = body.heartbeat;
@@ -74,4 +75,10 @@ export function lengthenCrashesForObserver(
   if (!lengthenCrashes(body, faults, needed, interval)) return body;
   const length = interval * SCALE_STEP ** Math.ceil(Math.log(needed / interval) / Math.log(SCALE_STEP));
   return lengthenCrashes(body, faults, length, interval)!;
+}
+
+/** Returns null for a subject that needs no longer crashes, or never detects one. */
+function findRehearsedTimeout(candidate: Candidate | undefined): ObserverTraits['timeout'] {
+  const pattern = candidate?.pattern;
+  return pattern?.kind === 'observer' && !pattern.isReplayable ? pattern.traits.timeout : null;
 }

@@ -86,7 +86,14 @@ export async function hostIfNeeded(
   if (replay.kind === 'refused') throw replay.refusal.about(label, file);
   if (canHost && (replay.kind !== 'exact' || failsProbesOfReplay(definition, params, interval)))
     return host();
-  if (canHost && hosting.isLive) return host();
+  if (canHost && hosting.isLive) {
+    const hosted = await host();
+    const pattern: ObserverConfiguration = {
+      ...(hosted.pattern as ObserverConfiguration),
+      isReplayable: true,
+    };
+    return { ...hosted, pattern };
+  }
   if (replay.kind === 'inexact') throw new InexactReplayRefusal(replay.why, obstacle?.fix).about(label, file);
   return undefined;
 }

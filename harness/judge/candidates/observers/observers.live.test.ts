@@ -11,17 +11,19 @@ const STAR = {
 };
 
 async function runScenario(scenario, params, simulate = false) {
-  const { scenarios } = await run({ scenario, detectors: [`${FILE}:${params}`], simulate, reporters: [] });
-  return scenarios[0];
+  const { json } = await run({ scenario, detectors: [`${FILE}:${params}`], simulate, reporters: [] });
+  return json.scenarios[0];
 }
 
 test.concurrent('the live store outlasts a kill of the observer, as the simulated one does', async () => {
   const faults = [{ fault: 'crash', node: 'observer', at: '5s', for: '1s', exact: true }];
   const listSuspected = async (simulate) => {
-    const { links } = await runScenario({ ...STAR, duration: '14s', faults }, 'design=remembering', simulate);
-    // Each life begins with a moment in which all peers count as suspected.
-    const isDeliberate = ([from, until]) => until - from > 400 && until - from < 1000;
-    return links.filter(({ suspected }) => suspected[0].spans.some(isDeliberate)).map(({ from }) => from);
+    const { timelines } = await runScenario(
+      { ...STAR, duration: '14s', faults },
+      'design=remembering',
+      simulate,
+    );
+    return timelines[0].lanes.filter(({ suspicions }) => suspicions.length > 0).map(({ peer }) => peer);
   };
   expect(await listSuspected(true)).toEqual(['n1', 'n2']);
   expect(await listSuspected(false)).toEqual(['n1', 'n2']);

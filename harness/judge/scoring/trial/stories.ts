@@ -115,7 +115,7 @@ export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair)
         ...(hasCrashed && { ending: 'gone' }),
         time: (at) => plan.trialIndex * plan.end + at,
         isScored: (from) => observedTime.some((span) => span.from < from && from < span.until),
-        ...(plan.pattern?.kind === 'observer'
+        ...(plan.pattern?.kind === 'observer' && !plan.pattern.isReplayable
           ? { hasUnknownDeadlines: true, adapt: () => repeatOpinions(observation.opinions[0]!, life.at) }
           : { adapt: buildLinkClocks(clocks, link, plan.scenario.heartbeat) }),
       };
