@@ -7,7 +7,7 @@ import { measureProbation } from './probation.ts';
 import { EARLY_PROBE_HEARTBEATS } from './timeout.ts';
 
 /** Three times the flaps of the suite `ci`, so that a detector which damps those surely damps these. */
-const PROBED_FLAPS = 24;
+export const PROBED_FLAPS = 24;
 
 /** @param timeout each outage lasts 1.5 times as long as this, and each return once */
 export function mayDampFlaps(

@@ -1,7 +1,8 @@
-/** The verdicts of the scenarios of the suite `ci` that judge only observers. */
+/** The verdicts of the suite `ci` on observers. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { planRun } from '../../app/config/select.ts';
+import { HOUR } from '../../base/util/units.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 
@@ -30,6 +31,17 @@ test.each([
       if (verdict !== 'pass') violations.add(`${level} in ${phase}`);
   }
   expect([...violations]).toEqual(expected);
+});
+
+test.each([
+  ['plain', false, 'pass'],
+  ['damps', true, 'pass'],
+  ['damps-forever', true, 'fail'],
+])('after flaps, only an observer that damps gets a calm day: %s', async (variant, isDay, verdict) => {
+  const detectors = parseDetectorInputs([`${FILE}:variant=${variant}`], '.');
+  const { phases, checks } = await scoreSimulatedScenario('ci-flaps', { detectors, interval: [10_000] });
+  const calm = phases.at(-1);
+  expect([calm.until - calm.from > 12 * HOUR, checks.at(-1).verdict]).toEqual([isDay, verdict]);
 });
 
 test('a detector beside an observer is not judged', async () => {

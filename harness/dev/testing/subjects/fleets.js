@@ -2,11 +2,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineDetector, z } from 'flatline';
 
+/** The heartbeats that restore trust after the fourth flap, by variant. */
+const DAMPED_HEARTBEATS = { damps: 500, 'damps-forever': Infinity };
+
 /** Sweeps over its peers, and skips a sweep after its own pause. */
 function sweeper(variant, { peers, interval, suspect, trust }) {
   const now = variant === 'wall-clock' ? () => Date.now() : () => performance.now();
   const seenAt = new Map(variant === 'optimistic' ? [] : peers.map((peer) => [peer, now()]));
   const streaks = new Map();
+  const flaps = new Map();
   let sweptAt = now();
   let isBlind = false;
   if (variant === 'optimistic') peers.forEach(trust);
@@ -18,6 +22,7 @@ function sweeper(variant, { peers, interval, suspect, trust }) {
     const silent = [...seenAt.keys()].filter((peer) => now() - seenAt.get(peer) > 3.5 * interval);
     if (variant === 'self-preserving' && silent.length > Math.max(1, peers.length / 2)) return;
     for (const peer of variant === 'hides' ? silent.slice(0, 1) : silent) {
+      if (streaks.get(peer) > 0) flaps.set(peer, (flaps.get(peer) ?? 0) + 1);
       streaks.set(peer, 0);
       suspect(peer);
     }
@@ -26,7 +31,8 @@ function sweeper(variant, { peers, interval, suspect, trust }) {
     heartbeat(peer) {
       seenAt.set(peer, now());
       streaks.set(peer, (streaks.get(peer) ?? 0) + 1);
-      if (streaks.get(peer) >= (variant === 'slow-to-trust' ? 2 : 1)) trust(peer);
+      const damped = flaps.get(peer) >= 4 ? DAMPED_HEARTBEATS[variant] : undefined;
+      if (streaks.get(peer) >= (damped ?? (variant === 'slow-to-trust' ? 2 : 1))) trust(peer);
     },
   };
 }
