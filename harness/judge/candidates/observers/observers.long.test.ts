@@ -28,7 +28,7 @@ function scoreDrawn({ seed, interval, senders, loss }, detectors) {
     topology: { shape: 'star', senders },
     trials: 4,
     duration: `${Math.round((6000 * interval) / senders)}ms`,
-    background: [{ fault: 'loss', rate: `${100 * loss}%`, both: true }],
+    background: [{ fault: 'loss', rate: `${100 * loss}%`, ways: 'both' }],
     faults: [{ fault: 'crash', node: 'n1', every: `${100 * interval}ms`, for: `${10 * interval}ms` }],
     detectors,
   });
@@ -60,13 +60,13 @@ describe.for(DRAWN)('on drawn scenario $seed', (drawn) => {
   });
 });
 
-const LOSSY = ['run', '--fault', 'loss:10%', '--simulate', '--reporter', 'json,csv'];
+const LOSSY = ['run', '--fault', 'loss:10%', '--simulate', '--reporter', 'json,csv', '-o', 'out'];
 
 test('any number of jobs gives the same bytes', async () => {
   const readMetrics = async (jobs) => {
     const cwd = createTestFolder();
     await flatline([...LOSSY, '-d', `${FILE}:design=prober`, '--trials', '3', '--jobs', jobs], { cwd });
-    return readFileSync(join(cwd, '.flatline/latest/metrics.csv'), 'utf8');
+    return readFileSync(join(cwd, 'out/latest/metrics.csv'), 'utf8').replaceAll(readLatestResult(cwd).id, '');
   };
   expect(await readMetrics('2')).toBe(await readMetrics('1'));
 });
@@ -103,7 +103,7 @@ test('a monitor that awaits only when it is old is run again as an observer', as
       thresholds: { missed: '< 1' },
     },
   });
-  const args = ['run', './late.yaml', '-d', './late.mjs', '--simulate', ...SINGLE_JOB_FLAGS];
+  const args = ['run', './late.yaml', '-d', './late.mjs', '--simulate', '-o', 'out', ...SINGLE_JOB_FLAGS];
   expect((await flatline(args, { cwd })).exitCode).toBe(0);
   expect(readLatestResult(cwd).scenarios[0].rows[0].figures).toMatchObject({ crashes: 1, unnoticed: 0 });
 });
@@ -127,4 +127,28 @@ test.each([
     expect.arrayContaining(rules.map((rule) => expect.stringContaining(rule))),
   );
   expect(exitCode).toBe(rules.length > 0 ? 1 : 0);
+});
+
+test('a user’s protocol resumes from a pause as an observer does, with its timers first', async () => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'sweep.mjs': `import { definePattern } from 'flatline';
+      export default definePattern({ counts: 'suspect', create(_, node) {
+        let heardAt = Infinity;
+        node.every(node.interval, () => {
+          node.send(1 - node.self, 'beat');
+          if (node.now() - heardAt > 4 * node.interval) node.think(1 - node.self, 'suspect');
+        });
+        return { beat(from) { heardAt = node.now(); node.think(from, 'trust'); } };
+      } });`,
+  });
+  const { rows } = await scoreSimulatedScenario({
+    heartbeat: { interval: '250ms', pattern: join(cwd, 'sweep.mjs') },
+    topology: { shape: 'all-to-all', nodes: 2 },
+    trials: 1,
+    duration: '6s',
+    truth: { paused: 'suspect' },
+    faults: [{ fault: 'pause', node: 'n1', at: '1s', for: '2s' }],
+  });
+  expect(rows[0].figures.falsePositives).toBe(1);
 });
