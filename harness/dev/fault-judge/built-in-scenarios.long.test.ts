@@ -15,6 +15,7 @@ const TOO_LARGE = ['crash-of-100', 'crash-of-1000', 'crash-of-10000'];
 /** These have faults on single heartbeats, which a stream refuses or retransmits (see `stream-loss.test.ts`). */
 const ONESHOT_ONLY = [
   'ci-partition',
+  'ci-rare-losses',
   'datagrams',
   'equal-traffic',
   'lossy-link',
@@ -54,6 +55,11 @@ describe.each([
     if (system || written.detectors?.includes('systems')) text.detectors = ['fixed:timeout=5s'];
     // The faults are the same for a detector that is no observer.
     if (system) text.needs = written.needs.filter((need) => need !== 'observer');
+    // The judge reads the times from the text, so the run must not shorten a calm day by itself.
+    if (written.adapt?.includes('undamped-calm')) {
+      text.adapt = undefined;
+      text.phases = written.phases.map((phase) => (phase.for === '24h' ? { ...phase, for: '5m' } : phase));
+    }
     const flags = written.heartbeat?.pattern ? { trials: 1, patterns: ['push'] } : { trials: system ? 5 : 2 };
     const judgement = new FaultJudgement();
     for (const trial of await simulateScenarioText(text, flags))

@@ -80,7 +80,7 @@ const DESIGNS = { registry, prober, confirming, remembering };
 export default defineDetector({
   params: {
     timeout: '2500ms',
-    misses: 3,
+    misses: z.number().int().positive().default(3),
     design: z.enum(Object.keys(DESIGNS)).default('registry'),
     bug: z.string().default('none'),
   },

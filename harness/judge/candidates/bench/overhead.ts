@@ -29,7 +29,8 @@ export interface MeasurementTimeLimits {
   readonly timeout: Ms;
 }
 
-const DEFAULT_LIMITS: MeasurementTimeLimits = { cpuTime: 7000, timeout: 10_000 };
+/** On a busy host, a measurement can take ten times its CPU time. */
+const DEFAULT_LIMITS: MeasurementTimeLimits = { cpuTime: 7000, timeout: 30_000 };
 const MAX_HEAP_MB = 512;
 
 /** The reason shown for detectors that were not measured because the run was interrupted. */

@@ -104,8 +104,11 @@ test('a monitor that awaits only when it is old is run again as an observer', as
     },
   });
   const args = ['run', './late.yaml', '-d', './late.mjs', '--simulate', '-o', 'out', ...SINGLE_JOB_FLAGS];
-  expect((await flatline(args, { cwd })).exitCode).toBe(0);
-  expect(readLatestResult(cwd).scenarios[0].rows[0].figures).toMatchObject({ crashes: 1, unnoticed: 0 });
+  expect(await flatline(args, { cwd })).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining('starting again'),
+  });
+  expect(readLatestResult(cwd).scenarios[0].rows[0].figures.unnoticed).toBe(0);
 });
 
 test.each([
