@@ -94,6 +94,7 @@ export async function loadUserCode<T>(file: string | undefined, load: () => Prom
   if (!scope.isGuarded) guard(scope);
   // An import may wait for the very callback that has failed.
   const { signal } = scope.failure;
+  signal.throwIfAborted();
   const failed = Promise.withResolvers<never>();
   const reject = (): void => failed.reject(signal.reason);
   signal.addEventListener('abort', reject);
