@@ -30,7 +30,7 @@ const MEMORY = { metric: 'memory_per_peer', label: 'memory per peer', unit: 'B' 
 const COMMON = { margin: 'rate', test: null, identical: false } as const;
 
 /** Figures from before 0.14.0 have no reference, and were measured otherwise. */
-export function isComparableOverhead({ cpuReference, isTooSlow }: DetectorOverhead): boolean {
+function isComparableOverhead({ cpuReference, isTooSlow }: DetectorOverhead): boolean {
   return cpuReference !== undefined || isTooSlow === true;
 }
 

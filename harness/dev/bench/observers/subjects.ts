@@ -29,7 +29,9 @@ function startProber({ peers, interval, suspect, trust, ping }: ObserverContext)
     if (isAnswered) trust(peer);
     else if (misses.get(peer)! >= MAX_MISSES) suspect(peer);
   };
-  setInterval(() => peers.forEach(probe), interval);
+  setInterval(() => {
+    for (const peer of peers) void probe(peer);
+  }, interval);
   return {};
 }
 

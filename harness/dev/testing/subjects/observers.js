@@ -26,7 +26,11 @@ function registry({ timeout, bug }, { suspect, trust }) {
         if (bug !== 'rechecks-once' || Date.now() - heardAt >= timeout) suspect(peer);
       };
       clearTimeout(timers.get(key));
-      timers.set(key, setTimeout(expire, bug === 'slow-when-old' && isOld ? 10 * timeout : timeout));
+      const delay = bug === 'slow-when-old' && isOld ? 10 * timeout : timeout;
+      timers.set(
+        key,
+        setTimeout(() => void expire(), delay),
+      );
       trust(peer);
     },
   };

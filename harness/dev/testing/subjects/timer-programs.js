@@ -17,7 +17,7 @@ const DEFERRALS = [
   (call) => queueMicrotask(call),
   (call) => Promise.resolve().then(call),
   (call) => Promise.resolve().then().then(call),
-  async (call) => call(await null),
+  async (call) => call(await Promise.resolve()),
 ];
 
 const TIMEOUTS = [

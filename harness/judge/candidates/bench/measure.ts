@@ -156,7 +156,7 @@ function createSuspicionTask(
  * Converts a tinybench result to nanoseconds per call.
  * @param batch The number of calls in each sample.
  */
-export function toNanosecondsPerCall({ name, result }: Task, batch: number): CallTimingStats {
+function toNanosecondsPerCall({ name, result }: Task, batch: number): CallTimingStats {
   if (result.state !== 'completed') throw new Error(`the task "${name}" did not complete: ${result.state}`);
   const { samplesCount: samples, mean, p50, p99, moe, rme } = result.latency;
   const ns = (ms: Ms): number => (1e6 * ms) / batch;
