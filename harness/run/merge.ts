@@ -30,7 +30,6 @@ import { ScenarioTraceReader, ScenarioTraceWriter, scenarioTracePath } from '../
 import type { RecordedTrial } from '../trace/trace.ts';
 import { buildResult } from './build-result.ts';
 import { mergeShrunkFailures } from './chaos/shrunk.ts';
-import { simulateWithOldObservers } from './cluster/simulated/simulate.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
 import type { KnownCauseJudge } from './conclude.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
@@ -38,6 +37,7 @@ import { mergeFailures, repeatsShrunkFailure } from './failures/merge-failures.t
 import { mergeKnownCauses } from './failures/merge-known-causes.ts';
 import { listEntriesOfScenario } from './known-failures.ts';
 import { measureOverhead } from './measure-overhead.ts';
+import { WITH_OLD_OBSERVERS } from './old-observers.ts';
 import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
 import type { RunOutcome } from './request.ts';
 import { formatIntervals } from './scenario/interval-option.ts';
@@ -278,9 +278,10 @@ async function joinTraces(
   const open = traces.map((path) => new ScenarioTraceReader(path));
   const { engine } = open[0]!.run;
   const recorder = ScenarioTraceWriter.create(run, planned, engine);
-  const scorer = await ScenarioScorer.create(omitSkippedRows(planned, manifest.skippedRows ?? []), {
-    simulateOld: simulateWithOldObservers,
-  });
+  const scorer = await ScenarioScorer.create(
+    omitSkippedRows(planned, manifest.skippedRows ?? []),
+    WITH_OLD_OBSERVERS,
+  );
   let earlyStop: EarlyStop | undefined;
   const checkEarlyStop = createEarlyStopCheck(planned, scorer, (decision) => {
     earlyStop = decision;

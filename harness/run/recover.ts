@@ -27,9 +27,9 @@ import {
 } from '../trace/run-folder.ts';
 import { ScenarioTraceReader, scenarioTracePath, traceExists } from '../trace/run-traces.ts';
 import { buildResult } from './build-result.ts';
-import { simulateWithOldObservers } from './cluster/simulated/simulate.ts';
 import { FailureInquiry } from './failures/inquiry.ts';
 import { listKnownCauses } from './known-failures.ts';
+import { WITH_OLD_OBSERVERS } from './old-observers.ts';
 import { omitSkippedRows } from './skipped-rows.ts';
 
 /** The message for a run that has no `result.json`. */
@@ -129,7 +129,7 @@ async function scoreRecorded(
   }
   const path = scenarioTracePath(folder, planned.id);
   const openTrials = (): ScenarioTraceReader => new ScenarioTraceReader(path, running);
-  const scored = await scoreScenario(planned, openTrials, { simulateOld: simulateWithOldObservers }, () => {
+  const scored = await scoreScenario(planned, openTrials, WITH_OLD_OBSERVERS, () => {
     assertHeapAvailable();
     // Yield to the event loop, so that the progress display stays alive.
     return turn();

@@ -5,7 +5,7 @@ import { poolScenarios, type ScoredScenario } from '../judge/scoring/aggregation
 import { loadSavedScenarioScore } from '../judge/scoring/saved.ts';
 import { scoreScenario } from '../judge/scoring/score.ts';
 import { ScenarioTraceReader, scenarioTracePath, traceExists } from '../trace/run-traces.ts';
-import { simulateWithOldObservers } from './cluster/simulated/simulate.ts';
+import { WITH_OLD_OBSERVERS } from './old-observers.ts';
 
 /**
  * Scores every scenario that has a trace. Scoring needs only the files in the run's directory, so a run can
@@ -36,6 +36,6 @@ export async function loadOrScoreScenario(
   return (
     scoreCache.get(planned.id) ??
     loadSavedScenarioScore(folder, planned.id) ??
-    scoreScenario(planned, () => new ScenarioTraceReader(path), { simulateOld: simulateWithOldObservers })
+    scoreScenario(planned, () => new ScenarioTraceReader(path), WITH_OLD_OBSERVERS)
   );
 }

@@ -3,8 +3,8 @@
 import type { ScenarioResult } from '../../base/result.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
 import { SIMULATED_CAPABILITIES } from '../../run/cluster/capabilities.ts';
-import { simulateWithOldObservers } from '../../run/cluster/simulated/simulate.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';
+import { WITH_OLD_OBSERVERS } from '../../run/old-observers.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
 import type { ScenarioOverrides } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
@@ -29,7 +29,7 @@ export async function scoreSimulatedScenario(
       run: { engine: SIMULATOR_ENGINE_INFO },
       trials: () => trials,
     }),
-    { simulateOld: simulateWithOldObservers },
+    WITH_OLD_OBSERVERS,
   );
   return scored!.result;
 }
