@@ -66,7 +66,7 @@ test('--allow-unbounded-memory accepts a leak', async () => {
   expect(await check('kept.push(at)', ['--allow-unbounded-memory'])).toEqual([0, []]);
 });
 
-test('a monitor may draw an ID, but not its timeout', async () => {
+test('a monitor that draws an ID is replayed, and one that draws its timeout is simulated', async () => {
   const monitor = (timeout) => `import { defineDetector } from 'flatline';
 export default defineDetector({ monitor(_, { suspect, trust }) {
   const id = Math.random();
@@ -76,6 +76,9 @@ export default defineDetector({ monitor(_, { suspect, trust }) {
   const cwd = createTestFolder();
   writeTestFiles(cwd, { 'id.mjs': monitor('3500'), 'timeout.mjs': monitor('3500 + 1000 * id') });
   const check = (file) => flatline(['detectors', 'check', file, '--interval', '1s'], { cwd });
-  expect((await check('./id.mjs')).exitCode).toBe(0);
-  expect((await check('./timeout.mjs')).exitCode).toBe(64);
+  expect(await check('./id.mjs')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('24 of 24') });
+  expect(await check('./timeout.mjs')).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/not judged, because .* at random/),
+  });
 });
