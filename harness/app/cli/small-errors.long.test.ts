@@ -93,7 +93,7 @@ test('what 30 projects have in common is said once, with names', async () => {
   expect(said.match(/had no false positives/g)).toHaveLength(1);
   expect(said).toContain('p1, p2 and 27 more');
   expect(said.match(/fixed 1s +[\d.]+ s /g)).toHaveLength(10);
-  expect(said.match(/CPU per heartbeat/g)).toHaveLength(1);
+  expect(said.match(/[\d.]+ k?B [\d.]+ [nµ]s Memory and CPU time are/g)).toHaveLength(1);
 });
 
 test.each(['', '- crash'])('a configuration %j is not taken for a scenario', async (text) => {
