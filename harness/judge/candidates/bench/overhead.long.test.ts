@@ -87,19 +87,23 @@ test('a later run reuses the measurement of a file, unless the parameters differ
 });
 
 test.for([
-  ['throws', "throw new Error('no more')", /threw an error.*no more/],
-  ['is-slow', burn(2000), /too slow/],
-  ['exits', 'process.exit(3)', /process\.exit\(3\) was called/],
-] as const)('a detector that %s is not measured, and the next one is', async ([label, body, reason]) => {
-  const [broken, healthy] = await measured([inFile(label, body), inFile('healthy', '')]);
-  expect(broken).toEqual({ label, notMeasured: expect.stringMatching(reason) });
-  expect(healthy!.cpuPerHeartbeat!.value).toBeGreaterThan(0);
-});
+  ['throws', "throw new Error('no more')", /threw an error.*no more/, undefined],
+  ['is-slow', burn(2000), /too slow/, true],
+  ['exits', 'process.exit(3)', /process\.exit\(3\) was called/, undefined],
+] as const)(
+  'a detector that %s is not measured, but the next is',
+  async ([label, body, reason, isTooSlow]) => {
+    const [broken, healthy] = await measured([inFile(label, body), inFile('healthy', '')]);
+    expect(broken).toEqual({ label, notMeasured: expect.stringMatching(reason), isTooSlow });
+    expect(healthy!.cpuPerHeartbeat!.value).toBeGreaterThan(0);
+  },
+);
 
-test('a slow detector has its CPU time, but no memory', async () => {
+test('a slow detector has both its CPU time and its memory', async () => {
   const [slow] = await measured([inFile('slow', burn(10))]);
   expect(slow!.cpuPerHeartbeat!.value).toBeGreaterThan(10_000);
-  expect(slow!.memoryPerPeer).toEqual({ value: null, note: expect.stringMatching(/too slow/) });
+  expect(slow!.memoryPerPeer!.value).toBeGreaterThan(3000);
+  expect(slow!.memoryPerPeer!.value).toBeLessThan(5500);
 });
 
 test('a detector that hangs is stopped', async () => {
