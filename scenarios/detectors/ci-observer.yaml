@@ -3,7 +3,7 @@ description: An observer must keep watching its peers after its own restart and 
 hint: After a restart, time out the peers that stay silent too. After a pause, all overdue timers fire before the waiting heartbeats; a guard against that must end.
 needs: [detector, observer, simulation]
 simulatedOnly: true
-topology: { shape: star, senders: 6 }
+topology: { shape: star, senders: 7 }
 heartbeat: { interval: 1s }
 trials: 2
 warmup: 10 promise
@@ -31,8 +31,10 @@ phases:
     faults:
       - { fault: stall, node: observer, at: 1 promise, for: 3 promise }
       - { fault: crash, node: n4, at: 2 promise }
+      # No heartbeat of n7 waits for the observer, so nothing restarts its timer after the pause.
+      - { fault: crash, node: n7, at: 1 promise, exact: true }
     expect:
-      - { suspected: { nodes: n4 } }
+      - { suspected: { nodes: [n4, n7] } }
       - { trusted: { nodes: [n5, n6] } }
       - { trusted: { nodes: [n5, n6], within: 0s }, level: warn }
   - name: after-pause

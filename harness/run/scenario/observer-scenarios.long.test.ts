@@ -13,6 +13,8 @@ test.each([
   ['variant=plain', []],
   ['design=prober', []],
   ['design=prober,variant=one-at-once', []],
+  ['design=timers', []],
+  ['design=timers,variant=drops-late-timer', ['fail in pause']],
   ['variant=unguarded', ['warn in pause']],
   ['variant=self-preserving', ['warn in mass-crash']],
   ['variant=optimistic', ['fail in restart']],

@@ -62,7 +62,29 @@ function prober(variant, { peers, interval, suspect, trust, ping }) {
   })();
 }
 
-const DESIGNS = { sweeper, prober };
+/** Keeps a timer for each peer, and starts it again if it fires late. */
+function timers(variant, { peers, interval, suspect, trust }) {
+  const timeout = 3.5 * interval;
+  const running = new Map();
+  const restart = (peer) => {
+    const startedAt = performance.now();
+    const expire = () => {
+      if (performance.now() - startedAt < timeout + interval) suspect(peer);
+      else if (variant !== 'drops-late-timer') restart(peer);
+    };
+    clearTimeout(running.get(peer));
+    running.set(peer, setTimeout(expire, timeout));
+  };
+  peers.forEach(restart);
+  return {
+    heartbeat(peer) {
+      restart(peer);
+      trust(peer);
+    },
+  };
+}
+
+const DESIGNS = { sweeper, prober, timers };
 
 export default defineDetector({
   params: { design: z.enum(Object.keys(DESIGNS)).default('sweeper'), variant: z.string().default('plain') },
