@@ -60,7 +60,7 @@ test('prints the machine, the seed, a table that starts with the baseline, and a
   expect(stdout).toMatch(/^ *detector .*\n.* bare loop +1\.3 +1\.0/m);
   expect(stdout).toMatch(/^ *phi window=100 +27\.0 +20\.0 +81\.0 +29\.7 +9\.1% +377\.0 +1645$/m);
   expect(stdout!.replace(/\s+/g, ' ')).toContain(
-    'Slow detectors were measured with fewer instances (phi window=1000: 512)',
+    'Slow detectors were measured with fewer (phi window=1000: 512)',
   );
   expect(stdout).toContain('compare ratios within one run');
 });

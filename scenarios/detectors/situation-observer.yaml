@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-description: The observer pauses, restarts, and has its wall clock stepped, with and without crashes of its peers.
+description: The observer pauses, restarts, and has its wall clock stepped. Peers crash during or after each.
 needs: [detector, simulation]
 adapt: [situation]
 simulatedOnly: true
