@@ -43,7 +43,7 @@ test('a detector that is passed as an object is not measured, so its state stays
     await run({ scenario: { ...scenario, warmup: '5s' }, detectors: [counting], simulate: true })
   ).candidate(counting);
   expect(overhead.notMeasured).toMatch(/passed as an object/);
-  // Measuring the detector's memory alone would have fed it over 100,000 heartbeats.
-  expect(heartbeats).toBeLessThan(10_000);
+  // Aging feeds it 100,000 heartbeats. Measuring its memory would have added more than that.
+  expect(heartbeats - 100_000).toBeLessThan(10_000);
   expect(overhead.traffic!.per).toBe('link');
 });
