@@ -1,5 +1,6 @@
 /** Tracks whose code is running, through every timer, promise and callback that it starts. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { type AnyMethod, wrapMethodForGood } from '../util/wrap-method.ts';
 
 /** Answers for the side effects of a user's code. */
 export interface CodeOwner {
@@ -43,9 +44,7 @@ export function setProcessOwner(owner: CodeOwner): void {
   processOwner = owner;
 }
 
-type AnyFunction = (...args: never[]) => unknown;
-
-const interceptors = new WeakSet<AnyFunction>();
+const interceptors = new WeakSet<AnyMethod>();
 
 type OwnedCallHandler = (args: unknown[], owner: CodeOwner, callOriginal: () => unknown) => unknown;
 
@@ -59,17 +58,10 @@ export function interceptOwnedCalls(target: object, name: string, handle: OwnedC
 
 /** Like `interceptOwnedCalls`, and also for each method that other code puts in its place later. */
 export function interceptOwnedCallsForGood(target: object, name: string, handle: OwnedCallHandler): void {
-  let interceptor = toInterceptor(Reflect.get(target, name), handle);
-  Object.defineProperty(target, name, {
-    configurable: true,
-    get: () => interceptor,
-    set(method: AnyFunction) {
-      interceptor = toInterceptor(method, handle);
-    },
-  });
+  wrapMethodForGood(target, name, (method) => toInterceptor(method, handle));
 }
 
-function toInterceptor(method: AnyFunction, handle: OwnedCallHandler): AnyFunction {
+function toInterceptor(method: AnyMethod, handle: OwnedCallHandler): AnyMethod {
   if (interceptors.has(method)) return method;
   const interceptor = new Proxy(method, {
     apply(original, self, args) {

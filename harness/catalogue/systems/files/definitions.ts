@@ -1,6 +1,7 @@
 /** flatline's own process imports the definition of a system, and calls its functions to plan and score a run. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createUnmanagedTemporaryFolder } from '../../../base/util/temporary.ts';
+import { wrapMethodForGood } from '../../../base/util/wrap-method.ts';
 import { installFileRedirection } from './install.ts';
 import { FileOverlay } from './overlay.ts';
 
@@ -82,12 +83,7 @@ function containExit(closing: FileOverlay): void {
       }
     };
   };
-  let current = bind(process.emit as AnyFunction, undefined);
-  Object.defineProperty(process, 'emit', {
-    configurable: true,
-    get: () => current,
-    set(next: AnyFunction) {
-      current = bind(next, overlays.getStore());
-    },
-  });
+  overlays.run(undefined, () =>
+    wrapMethodForGood(process, 'emit', (emit) => bind(emit, overlays.getStore())),
+  );
 }
