@@ -26,7 +26,7 @@ export interface DetectorOverhead {
    * rounds.
    */
   readonly cpuPerHeartbeat?: Estimate;
-  /** The nanoseconds of a fixed piece of work, measured beside the detector. Absent before 0.14.0. */
+  /** The nanoseconds of a fixed piece of work, measured beside the detector. */
   readonly cpuReference?: number;
   /**
    * The heap memory that one more peer needs, in bytes, measured with `n` peers. If the value is null, `note`

@@ -29,7 +29,7 @@ const CPU_TIME = { metric: 'cpu_per_heartbeat', label: 'CPU time per heartbeat',
 const MEMORY = { metric: 'memory_per_peer', label: 'memory per peer', unit: 'B' } as const;
 const COMMON = { margin: 'rate', test: null, identical: false } as const;
 
-/** Figures from before 0.14.0 have no reference, and were measured otherwise. */
+/** Figures without a reference were measured by another method, and on an unknown machine. */
 function isComparableOverhead({ cpuReference, isTooSlow }: DetectorOverhead): boolean {
   return cpuReference !== undefined || isTooSlow === true;
 }
