@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';
+import { buildStandardDetectorPreset } from '../harness/candidates/loading/lineups.ts';
 import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../harness/dev/testing/scenarios.ts';
-import { buildStandardDetectorPreset } from '../harness/judge/candidates/lineups.ts';
 import { detectors } from './index.ts';
 
 /**

@@ -1,4 +1,4 @@
-/** The time that a user's detector sees on the clocks of JavaScript. See `judge/candidates/clock/`. */
+/** The time that a user's detector sees on the clocks of JavaScript. See `candidates/clock/`. */
 import type { Ms } from './model/cluster.ts';
 
 /** A user's file can import another copy of flatline than the one that runs it. Both must share the time. */

@@ -1,4 +1,4 @@
-/** The interfaces of a detector that owns its timers. `judge/candidates/monitors/` runs it. */
+/** The interfaces of a detector that owns its timers. `candidates/monitors/` runs it. */
 import type { Ms } from './model/cluster.ts';
 
 /** Watches one peer with its own timers, as production code does. */

@@ -1,4 +1,4 @@
-/** The interfaces of a detector that is one instance for all peers. `judge/candidates/observers/` runs it. */
+/** The interfaces of a detector that is one instance for all peers. `candidates/observers/` runs it. */
 import type { Ms, NodeId } from './model/cluster.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the user's class knows what it has stored

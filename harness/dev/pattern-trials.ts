@@ -1,6 +1,6 @@
 /** Simulates trials of a heartbeat protocol, for tests and validation. */
 import type { Ms } from '../base/model/cluster.ts';
-import { resolvePatterns } from '../judge/candidates/patterns.ts';
+import { resolvePatterns } from '../candidates/loading/patterns.ts';
 import { simulateTrial } from '../run/cluster/simulated/simulate.ts';
 import { planTrials } from '../run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../run/scenario/schema.ts';

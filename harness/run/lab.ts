@@ -8,7 +8,7 @@ import type { Candidate } from '../base/model/candidate.ts';
 import type { Ms } from '../base/model/cluster.ts';
 import type { Scenario } from '../base/model/scenario.ts';
 import type { TrialPlan } from '../base/model/trial-plan.ts';
-import { buildOpinionTimeline, replayOpinions } from '../judge/candidates/opinions.ts';
+import { buildOpinionTimeline, replayOpinions } from '../candidates/replay/opinions.ts';
 import { type FalsePositive, scoreObservation } from '../judge/scoring/trial/observation.ts';
 import { buildObserverPeerPairs, type ObserverPeerPair } from '../judge/scoring/trial/pairs.ts';
 import { buildScoringScope, sumPairScores, type TrialScoringScope } from '../judge/scoring/trial/scope.ts';

@@ -3,7 +3,7 @@
 import type { MeasuredOverhead } from '../base/measured.ts';
 import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import type { Result } from '../base/result.ts';
-import { measureDetectorOverhead, RUN_INTERRUPTED_REASON } from '../judge/candidates/bench/overhead.ts';
+import { measureDetectorOverhead, RUN_INTERRUPTED_REASON } from '../judge/bench/overhead.ts';
 import { findIntervalSweeps } from '../judge/scoring/conclusions/frontier.ts';
 
 /**

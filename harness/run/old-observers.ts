@@ -1,6 +1,6 @@
 /** Lets scoring judge an observer at old age, which takes new trials. */
-import { withoutOwnTrials } from '../judge/candidates/kinds.ts';
-import { loadDetector } from '../judge/candidates/load.ts';
+import { withoutOwnTrials } from '../candidates/loading/kinds.ts';
+import { loadDetector } from '../candidates/loading/load.ts';
 import type { ScoringOptions } from '../judge/scoring/score.ts';
 import { simulateWithOldObservers } from './cluster/simulated/simulate.ts';
 

@@ -7,6 +7,7 @@ import { formatRunListText } from '../app/cli/run-list.ts';
 import { silentProgress } from '../base/progress.ts';
 import { pickReproducibleFields } from '../base/result/reproducible.ts';
 import type { ScenarioResult } from '../base/result.ts';
+import { parseDetectorFlag } from '../candidates/loading/parse.ts';
 import { flatline } from '../dev/testing/cli.ts';
 import {
   createTestFolder,
@@ -23,7 +24,6 @@ import {
   generateSmallLossyTrace,
   writeTestTrace,
 } from '../dev/testing/traces.ts';
-import { parseDetectorFlag } from '../judge/candidates/parse.ts';
 import { computeTradeoffCurves } from '../operations/tune/judge/curves.ts';
 import { decideExitCode } from './exit-code.ts';
 import { mergeRuns } from './merge.ts';

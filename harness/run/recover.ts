@@ -12,7 +12,7 @@ import type { Result, ScenarioResult } from '../base/result.ts';
 import { findMax } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import { assertHeapAvailable } from '../base/util/memory.ts';
-import { isObjectDetector } from '../judge/candidates/kinds.ts';
+import { isObjectDetector } from '../candidates/loading/kinds.ts';
 import { poolScenarios, type ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { loadSavedScenarioScore, saveScenarioScore } from '../judge/scoring/saved.ts';
 import { scoreScenario } from '../judge/scoring/score.ts';

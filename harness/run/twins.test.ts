@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { planRun } from '../app/config/select.ts';
 import { defineDetector } from '../base/detector.ts';
 import { silentProgress } from '../base/progress.ts';
+import { parseDetectorInputs } from '../candidates/loading/resolve.ts';
 import { createTestFolder } from '../dev/testing/projects.ts';
-import { parseDetectorInputs } from '../judge/candidates/resolve.ts';
 import { simulateTwins } from './twins.ts';
 
 async function simulateTwinOf(detector) {

@@ -14,7 +14,7 @@ import { FlatlineError } from '../base/util/errors.ts';
 import { ensureFolder } from '../base/util/files.ts';
 import { formatDurationSpaced } from '../base/util/format-time.ts';
 import { MINUTE } from '../base/util/units.ts';
-import { withReplanning } from '../judge/candidates/observers/replan.ts';
+import { withReplanning } from '../candidates/observers/replan.ts';
 import type { TwinOutcome } from '../judge/scoring/checks/twin.ts';
 import { measureHeartbeatTime } from './fit/slow-detectors.ts';
 import type { RunRequest } from './request.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Candidate } from '../base/model/candidate.ts';
+import { resolveCandidatesByName } from '../candidates/loading/resolve.ts';
 import { buildTestProtocol } from '../dev/testing/literal-patterns.ts';
-import { resolveCandidatesByName } from '../judge/candidates/resolve.ts';
 import { hashCandidates } from './run-folder.ts';
 import { restoreCandidate, toStoredCandidate } from './stored-candidate.ts';
 

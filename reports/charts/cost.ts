@@ -3,7 +3,7 @@ import type { MetricUnit } from '../../harness/base/model/checks.ts';
 import type { Row } from '../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
-import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
+import type { BenchResult, BenchRow } from '../../harness/judge/bench/result.ts';
 import { priceRowPerNode } from '../../harness/judge/scoring/overhead/price.ts';
 import { haveRowsOwnHeartbeats } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import { formatValueWithUnit, toDisplayUnit } from '../wording/text.ts';

@@ -5,7 +5,7 @@ import type { Row } from '../../harness/base/result/row.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import type { ConfidenceBounds } from '../../harness/base/stats/intervals.ts';
 import { escapeForTextFile } from '../../harness/base/util/escape.ts';
-import type { BenchResult, CallTimingStats } from '../../harness/judge/candidates/bench/result.ts';
+import type { BenchResult, CallTimingStats } from '../../harness/judge/bench/result.ts';
 import { getRowExchange, getRowHeartbeatInterval } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import {
   COMPARISON_QUANTILES,

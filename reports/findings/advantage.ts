@@ -6,7 +6,7 @@ import type { ScenarioResult } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatRate, formatRateUnitName } from '../../harness/base/util/rate.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
-import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
+import { splitLabelIntoNameAndParams } from '../../harness/candidates/loading/label.ts';
 import { withBudgetDecidingRate } from '../../harness/judge/scoring/calculation/verdicts.ts';
 import {
   hasHigherRate,

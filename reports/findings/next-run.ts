@@ -20,8 +20,8 @@ import {
   type RateScale,
 } from '../../harness/base/util/rate.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
+import { splitLabelIntoNameAndParams } from '../../harness/candidates/loading/label.ts';
 import { patterns } from '../../harness/catalogue/patterns/index.ts';
-import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 
 /**
  * Splits a scenario's rerun command into the program, the scenario name, the seed and the remaining flags.

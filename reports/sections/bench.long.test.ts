@@ -8,7 +8,7 @@ import {
   type BenchRow,
   type CallTimingStats,
   type DetectorBenchMetrics,
-} from '../../harness/judge/candidates/bench/result.ts';
+} from '../../harness/judge/bench/result.ts';
 import { buildBenchReport } from './bench.ts';
 
 async function benchFiles(given: BenchResult): Promise<Record<string, string>> {

@@ -1,6 +1,6 @@
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';
-import type { BenchResult, BenchRow, ScalingPoint } from '../../harness/judge/candidates/bench/result.ts';
+import type { BenchResult, BenchRow, ScalingPoint } from '../../harness/judge/bench/result.ts';
 import { buildMemoryPerPeerChart, buildTimePerHeartbeatChart } from '../charts/cost.ts';
 import {
   buildReportFileNames,

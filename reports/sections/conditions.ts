@@ -5,7 +5,7 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { unique } from '../../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
-import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
+import { splitLabelIntoNameAndParams } from '../../harness/candidates/loading/label.ts';
 import { listTransports } from '../../harness/judge/scoring/totals/row-pattern.ts';
 import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/totals/summary.ts';
 import { createTextBlock, type ReportBlock, type ReportLength } from '../model.ts';

@@ -3,7 +3,7 @@
 import { countUntimedCrashes, type Figures } from '../../harness/base/result/row.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
-import { DETECTION_CEILING_TEXT } from '../../harness/judge/candidates/timeout.ts';
+import { DETECTION_CEILING_TEXT } from '../../harness/candidates/traits/timeout.ts';
 import type { ConfigurationSummary } from '../../harness/judge/scoring/totals/summary.ts';
 import { formatAbbreviatedList } from '../wording/text.ts';
 

@@ -7,9 +7,9 @@ import type { Candidate, PatternConfiguration } from '../../../harness/base/mode
 import type { Ms } from '../../../harness/base/model/cluster.ts';
 import type { Scenario } from '../../../harness/base/model/scenario.ts';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
+import { buildOpinionTimeline, createOpinionSource } from '../../../harness/candidates/replay/opinions.ts';
 import { patterns } from '../../../harness/catalogue/patterns/index.ts';
 import { withTrafficParams } from '../../../harness/catalogue/patterns/savings.ts';
-import { buildOpinionTimeline, createOpinionSource } from '../../../harness/judge/candidates/opinions.ts';
 import { buildObserverPeerPairs } from '../../../harness/judge/scoring/trial/pairs.ts';
 import { simulatePatternTrial } from '../../../harness/run/cluster/simulated/pattern-trial.ts';
 import { planTrials } from '../../../harness/run/scenario/plan.ts';

@@ -9,7 +9,7 @@ import {
   dropStaleHeartbeats,
   type FreshHeartbeats,
   replaySuspicionSpans,
-} from '../../../harness/judge/candidates/fresh.ts';
+} from '../../../harness/candidates/replay/fresh.ts';
 import { readTrace } from '../../../harness/trace/read.ts';
 import type { TimeSpan } from '../../../harness/trace/timeline.ts';
 import { setInMemoryFile } from './page-node.ts';

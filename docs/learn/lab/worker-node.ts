@@ -6,7 +6,7 @@ import fixed from '../../../detectors/fixed.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, withWrapperParams } from '../../../harness/base/detector.ts';
 import { getErrorMessage } from '../../../harness/base/util/errors.ts';
-import { Replay } from '../../../harness/judge/candidates/replay.ts';
+import { Replay } from '../../../harness/candidates/replay/replay.ts';
 
 let readerDetector: { readonly file: string; definition?: DetectorDefinition } | undefined;
 

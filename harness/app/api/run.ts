@@ -15,10 +15,10 @@ import { restrictLoadingTo, withLoadingScope } from '../../base/util/loading/loa
 import { createModuleSource } from '../../base/util/source-file.ts';
 import { createTemporaryFolder, removeTemporaryFolder } from '../../base/util/temporary.ts';
 import { intervalJitterSchema } from '../../base/util/unit-schemas.ts';
+import { type DetectorInput, parseDetectorInputs } from '../../candidates/loading/resolve.ts';
+import { withReplanning } from '../../candidates/observers/replan.ts';
+import { normalizeRequestedSystems } from '../../candidates/programs/real-systems.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import { withReplanning } from '../../judge/candidates/observers/replan.ts';
-import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
-import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { findUndecidableChecks } from '../../judge/scoring/checks/sample-size.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { omitShrunkFile } from '../../run/chaos/shrunk.ts';

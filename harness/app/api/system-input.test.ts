@@ -3,12 +3,12 @@ import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { importUserModule } from '../../base/util/modules.ts';
+import { resolveRealSystems } from '../../candidates/programs/real-systems.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { defineSystem, type System } from '../../catalogue/systems/model/define.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import star from '../../dev/testing/real-system/star.ts';
 import { run } from '../../index.ts';
-import { resolveRealSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { listSystemRowLabels, resolveSystemInputs, type SystemInput } from './system-input.ts';
 
 const STAR_FILE = join(packageRoot(), 'harness/dev/testing/real-system/star.ts');

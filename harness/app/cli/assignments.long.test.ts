@@ -1,8 +1,8 @@
 /** Checks that no flag silently ignores part of a `name=value,…` list. */
 import { expect, test } from 'vitest';
+import { parseDetectorFlag } from '../../candidates/loading/parse.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { parseDetectorFlag } from '../../judge/candidates/parse.ts';
 
 const run = (line: string) => flatline(line.split(' '), { cwd: createTestFolder() });
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import type { BenchResult } from '../../judge/candidates/bench/result.ts';
+import type { BenchResult } from '../../judge/bench/result.ts';
 
 const MINE = `import { defineDetector, z } from '${new URL('../../index.ts', import.meta.url).href}';
 export default defineDetector({

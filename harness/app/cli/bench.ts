@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { parseDuration } from '../../base/util/units.ts';
-import { BENCHMARK_SEED } from '../../judge/candidates/bench/measure.ts';
+import { BENCHMARK_SEED } from '../../judge/bench/measure.ts';
 import { wholeNumberParser } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -47,10 +47,8 @@ export function benchCommand(terminal: Terminal) {
     .option('--quiet', 'hide progress')
     .addHelpText('after', HELP)
     .action(async ({ detector, window, time, peers, seed, out, json, quiet }) => {
-      const { resolveBenchmarkCandidates, runBenchmark } = await import(
-        '../../judge/candidates/bench/bench.ts'
-      );
-      const { parseDetectorFlag } = await import('../../judge/candidates/parse.ts');
+      const { resolveBenchmarkCandidates, runBenchmark } = await import('../../judge/bench/bench.ts');
+      const { parseDetectorFlag } = await import('../../candidates/loading/parse.ts');
       const { buildBenchReport } = await import('../../../reports/sections/bench.ts');
       const { warnIfReportUnwritten, writeReports } = await import('./output.ts');
       const log = quiet ? () => undefined : terminal.log;

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createProgramFolder } from '../../dev/testing/across-tiers/detector-program.ts';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
-import { CheckedDetector } from '../../judge/candidates/contract/checked-detector.ts';
-import { buildContractChecks } from '../../judge/candidates/contract/index.ts';
+import { CheckedDetector } from '../../judge/contract/checked-detector.ts';
+import { buildContractChecks } from '../../judge/contract/index.ts';
 
 const countHeartbeats = (cwd) => readFileSync(join(cwd, 'count')).length;
 const TIMEOUT = { params: { timeout: { default: '3500ms', effect: 'Allowed silence.' } } };

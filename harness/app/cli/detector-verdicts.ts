@@ -2,8 +2,8 @@
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
-import type { RuleVerdict } from '../../judge/candidates/contract/checked-detector.ts';
-import { formatVerdictSummary } from '../../judge/candidates/contract/verdicts.ts';
+import type { RuleVerdict } from '../../judge/contract/checked-detector.ts';
+import { formatVerdictSummary } from '../../judge/contract/verdicts.ts';
 
 /** Counts the rules that hold in one line, and lists the others, the broken ones first. */
 export function formatRuleVerdicts(label: string, verdicts: readonly RuleVerdict[]): string {

@@ -2,17 +2,17 @@
 import type { Ms } from '../../base/model/cluster.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { formatList, pluralize } from '../../base/util/text.ts';
-import type { CheckedDetector, RuleVerdict } from '../../judge/candidates/contract/checked-detector.ts';
-import { formatExactMs } from '../../judge/candidates/contract/clause.ts';
-import { formatHeartbeatInput } from '../../judge/candidates/contract/format-input.ts';
+import { formatWrittenParams } from '../../candidates/loading/label.ts';
+import type { CheckedDetector, RuleVerdict } from '../../judge/contract/checked-detector.ts';
+import { formatExactMs } from '../../judge/contract/clause.ts';
+import { formatHeartbeatInput } from '../../judge/contract/format-input.ts';
 import {
   compareWithOriginal,
   type DeadlineDifference,
   type LikenessOptions,
   type LikenessResult,
   type PortAndOriginal,
-} from '../../judge/candidates/contract/like.ts';
-import { formatWrittenParams } from '../../judge/candidates/label.ts';
+} from '../../judge/contract/like.ts';
 import { formatRuleVerdict } from './detector-verdicts.ts';
 
 /** The `like` key of the JSON output. */

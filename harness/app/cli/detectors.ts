@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import { detectors } from '../../../detectors/index.ts';
+import { DEFAULT_CHECK_INTERVAL_MS } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
@@ -10,10 +11,10 @@ import { createNewFiles } from '../../base/util/files.ts';
 import { flatlineCommandPrefix, packageRoot } from '../../base/util/host.ts';
 import { findPackageRunner } from '../../base/util/package-manager.ts';
 import { HOUR } from '../../base/util/units.ts';
-import type { RuleVerdict } from '../../judge/candidates/contract/checked-detector.ts';
-import { DEFAULT_CHECK_INTERVAL_MS, RULES_OF_DEADLINES } from '../../judge/candidates/contract/clause.ts';
-import { isExternalProgram } from '../../judge/candidates/kinds.ts';
-import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
+import { isExternalProgram } from '../../candidates/loading/kinds.ts';
+import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../candidates/loading/resolve.ts';
+import type { RuleVerdict } from '../../judge/contract/checked-detector.ts';
+import { RULES_OF_DEADLINES } from '../../judge/contract/clause.ts';
 import { formatRuleVerdicts } from './detector-verdicts.ts';
 import type { LikenessReport } from './detectors-like.ts';
 import { renderDetectorTemplates, toExplicitPath } from './init.ts';
@@ -139,7 +140,7 @@ async function checkContract(
   terminal: Terminal,
   stop: AbortSignal,
 ): Promise<DetectorCheck> {
-  const { judgeRulesInThread } = await import('../../judge/candidates/contract/rules-in-thread.ts');
+  const { judgeRulesInThread } = await import('../../judge/contract/rules-in-thread.ts');
   const onProgress = createProgressLogger(candidate, 'rules', terminal);
   const clauses = await judgeRulesInThread({ candidate, interval }, stop, onProgress);
   // A detector that throws or keeps slowing down would not get through the heartbeats of the memory check.
@@ -163,7 +164,7 @@ async function checkMemory(
     terminal.log(`${candidate.label}: the memory of an external program is not checked`);
     return undefined;
   }
-  const { findMemoryViolation } = await import('../../judge/candidates/contract/growth.ts');
+  const { findMemoryViolation } = await import('../../judge/contract/growth.ts');
   return findMemoryViolation({ candidate, interval }, stop);
 }
 
@@ -173,7 +174,7 @@ async function checkAgainstOriginal(
   options: { interval: Ms; tolerance: Ms },
   terminal: Terminal,
 ): Promise<DetectorCheck> {
-  const { CheckedDetector } = await import('../../judge/candidates/contract/checked-detector.ts');
+  const { CheckedDetector } = await import('../../judge/contract/checked-detector.ts');
   const { checkLikeness } = await import('./detectors-like.ts');
   return checkLikeness(
     { port: await CheckedDetector.load(port), original: await CheckedDetector.load(original) },
@@ -242,7 +243,7 @@ const BUILT_IN_IMPORTS: Readonly<Record<string, string>> = {
   "import { defineDetector, type FamilyState, RunningWindow, z } from 'flatline';":
     "import * as z from 'zod';\nimport { defineDetector, type FamilyState } from '../harness/base/detector.ts';\nimport { RunningWindow } from '../harness/base/stats/moving-window.ts';",
   "import { contractOf } from 'flatline';\nimport { expect, test } from 'vitest';":
-    "import { expect, test } from 'vitest';\nimport { contractOf } from '../harness/judge/candidates/contract/index.ts';",
+    "import { expect, test } from 'vitest';\nimport { contractOf } from '../harness/judge/contract/index.ts';",
 };
 
 function useBuiltInImports(files: Readonly<Record<string, string>>): Record<string, string> {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { resolveCandidatesByName } from '../../candidates/loading/resolve.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
 import { parseSystemSpec } from '../../catalogue/systems/model/parse-spec.ts';
-import { resolveCandidatesByName } from '../../judge/candidates/resolve.ts';
 import { collectSystemFacts } from './explain-system.ts';
 
 test.each(Object.entries(systems))('the examples for %s work', async (written, system) => {

@@ -5,6 +5,7 @@ import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { OPEN_PORT_WARNING } from '../../base/util/host.ts';
 import { wrapText } from '../../base/util/text.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../candidates/loading/lineups.ts';
 import { listSiblingModels } from '../../catalogue/systems/index.ts';
 import { describeAssumptions, formatModelFigures } from '../../catalogue/systems/model/assumptions.ts';
 import {
@@ -23,7 +24,6 @@ import {
 } from '../../catalogue/systems/model/suggested-values.ts';
 import { listInstallSources } from '../../catalogue/systems/run/shared/processes.ts';
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
-import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
 
 interface ResolvedSystem {
   /** The system's name as the user typed it, without the `system:` prefix and without setting values. */

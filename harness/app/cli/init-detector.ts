@@ -8,7 +8,7 @@ import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationAsFlag, formatDurationSpaced } from '../../base/util/format-time.ts';
 import { HOUR, MINUTE } from '../../base/util/units.ts';
-import { isFilePath, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { isFilePath, parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { RunResult } from '../api/result.ts';
 import { runFromOptions } from '../api/run.ts';

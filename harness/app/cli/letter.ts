@@ -74,7 +74,7 @@ export function letterCommand(terminal: Terminal) {
       const { resolveCurrentConfiguration, withRecordedConfiguration } = await import(
         '../api/setting-in-use.ts'
       );
-      const { SYSTEM_MODEL_PREFIX } = await import('../../judge/candidates/lineups.ts');
+      const { SYSTEM_MODEL_PREFIX } = await import('../../candidates/loading/lineups.ts');
       const { requireLatestTraceHeader, computeWeeklyLetter } = await import(
         '../../operations/letter/letter.ts'
       );

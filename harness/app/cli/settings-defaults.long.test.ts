@@ -2,10 +2,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { formatRunHeadline } from '../../../reports/findings/index.ts';
+import { resolveRealSystems } from '../../candidates/programs/real-systems.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../dev/testing/metrics.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { resolveRealSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { describeScenarioPatterns } from '../../judge/scoring/totals/row-pattern.ts';
 import { runFromOptions } from '../api/run.ts';
 

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { listFixedKnownFailures } from '../../../reports/checks/known-failures.ts';
 import { buildMissingStoreBlocks } from '../../../reports/programs/sections/missing-store.ts';
+import { resolveRealSystems } from '../../candidates/programs/real-systems.ts';
 import { logLines } from '../../catalogue/systems/logs/lines.ts';
 import { LogOpinionTracker } from '../../catalogue/systems/run/shared/opinions.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
-import { resolveRealSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { describeScenarioPatterns } from '../../judge/scoring/totals/row-pattern.ts';
 import { acceptKnownFailures } from '../../run/known-failures.ts';
 import { findAndLoadConfig } from './config.ts';

@@ -4,7 +4,7 @@
  */
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
-import { formatDetectorReference } from '../../judge/candidates/reference.ts';
+import { formatDetectorReference } from '../../candidates/loading/reference.ts';
 
 export function labelNamesakesByFile(scenarios: readonly PlannedScenario[]): PlannedScenario[] {
   const identify = ({ project }: PlannedScenario, { label }: Candidate): string =>

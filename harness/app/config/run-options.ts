@@ -6,8 +6,8 @@
 import * as z from 'zod';
 import { budgetSchema } from '../../base/util/budgets.ts';
 import { duration, observedTimeSchema } from '../../base/util/unit-schemas.ts';
+import type { DetectorInput } from '../../candidates/loading/resolve.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { apiIntervalsSchema, fileIntervalsSchema } from '../../run/scenario/interval-option.ts';
 
 function describeBadDuration({ input }: { readonly input?: unknown }): string {

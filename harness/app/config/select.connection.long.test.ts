@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { normalizeRequestedSystems } from '../../candidates/programs/real-systems.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { findUndecidableChecks } from '../../judge/scoring/checks/sample-size.ts';
 import { planRun } from './select.ts';
 

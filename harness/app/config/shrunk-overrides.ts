@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
-import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
+import { normalizeRequestedSystems } from '../../candidates/programs/real-systems.ts';
 import { chaosSchema, isReplay } from '../../run/scenario/chaos/schema.ts';
 import { readScenario } from '../../run/scenario/find.ts';
 import type { GivenScenario } from '../../run/scenario/given.ts';

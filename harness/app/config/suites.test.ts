@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { planRun } from './select.ts';
 
 const suite = { named: [], suite: 'first-minute' };

@@ -11,7 +11,7 @@ import { median } from '../../base/stats/arrays.ts';
 import { poissonBounds } from '../../base/stats/intervals.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { HOUR, MINUTE } from '../../base/util/units.ts';
-import { dropStaleHeartbeats } from '../../judge/candidates/fresh.ts';
+import { dropStaleHeartbeats } from '../../candidates/replay/fresh.ts';
 import { importLog } from '../../operations/import/index.ts';
 import { openTrace } from '../../trace/find.ts';
 import type { Trace } from '../../trace/trace.ts';

@@ -7,13 +7,13 @@ import { detectors } from '../../../detectors/index.ts';
 import type { Detector } from '../../base/detector.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatThreeDigits } from '../../base/util/units.ts';
+import { buildStandardDetectorPreset } from '../../candidates/loading/lineups.ts';
+import { dropStaleHeartbeats, replaySuspicionSpans } from '../../candidates/replay/fresh.ts';
 import {
   BENCHMARK_HEARTBEAT_INTERVAL_MS,
   BENCHMARK_SEED,
   generateSyntheticHeartbeats,
-} from '../../judge/candidates/bench/measure.ts';
-import { dropStaleHeartbeats, replaySuspicionSpans } from '../../judge/candidates/fresh.ts';
-import { buildStandardDetectorPreset } from '../../judge/candidates/lineups.ts';
+} from '../../judge/bench/measure.ts';
 import { printBenchmarkHeader, printLine } from './print.ts';
 
 const HEARTBEAT_COUNT = 100_000;

@@ -5,7 +5,7 @@ import { selectShard } from '../../app/config/shards.ts';
 import type { PlannedScenario, Shard } from '../../base/model/planned-scenario.ts';
 import { silentProgress } from '../../base/progress.ts';
 import type { ScenarioResult } from '../../base/result.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
 import { SIMULATED_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';

@@ -11,8 +11,8 @@ const NODE_ONLY_MODULES = [
   'harness/base/util/memory.ts',
   'harness/base/util/package-manager.ts',
   'harness/base/util/user-frame.ts',
-  'harness/judge/candidates/bench/memory.ts',
-  'harness/judge/candidates/load.ts',
+  'harness/judge/bench/memory.ts',
+  'harness/candidates/loading/load.ts',
   'harness/judge/scoring/curves/measure.ts',
   'reports/checks/check-location.ts',
 ].map((path) => join(packageRoot(), path));

@@ -3,8 +3,8 @@
 import type { TuneOptions } from '../../app/api/tune.ts';
 import { withRemoteWorkers } from '../../app/api/workers.ts';
 import type { Ms } from '../../base/model/cluster.ts';
-import { loadDetector } from '../../judge/candidates/load.ts';
-import { formatDetectorParamValues } from '../../judge/candidates/param-values.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
+import { formatDetectorParamValues } from '../../candidates/loading/param-values.ts';
 import type { DetectorParams } from '../../judge/scoring/margins/ranges.ts';
 import { runReplayTasks } from '../../judge/tuning/pool.ts';
 import { buildReplayInput } from '../../judge/tuning/replay-input.ts';

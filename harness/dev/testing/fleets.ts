@@ -1,6 +1,6 @@
 /** Plans the scenario that the flags of a fleet's question describe, without running it. */
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { SIMULATED_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { buildScenarioFromFlags, type ScenarioFlags } from '../../run/scenario/from-flags/build.ts';
 import { loadScenario } from '../../run/scenario/load.ts';

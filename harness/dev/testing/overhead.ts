@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, vi } from 'vitest';
-import { DetectorMeter } from '../../judge/candidates/bench/overhead.ts';
+import { DetectorMeter } from '../../judge/bench/overhead.ts';
 
 /**
  * Leaves the CPU time and memory of detectors unmeasured in the runs of the calling test file. Measuring takes

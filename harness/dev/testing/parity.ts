@@ -3,8 +3,8 @@
  */
 import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { median } from '../../base/stats/arrays.ts';
-import { loadDetector } from '../../judge/candidates/load.ts';
-import { buildOpinionTimeline, replayOpinions } from '../../judge/candidates/opinions.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
+import { buildOpinionTimeline, replayOpinions } from '../../candidates/replay/opinions.ts';
 import { scoreObservation } from '../../judge/scoring/trial/observation.ts';
 import { buildObserverPeerPairs } from '../../judge/scoring/trial/pairs.ts';
 import { buildScoringScope } from '../../judge/scoring/trial/scope.ts';

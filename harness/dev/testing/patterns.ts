@@ -2,9 +2,9 @@
 
 import type { PatternConfiguration } from '../../base/model/candidate.ts';
 import type { Link, Ms, NodeId, Opinion } from '../../base/model/cluster.ts';
+import { combinePatternsWithDetectors } from '../../candidates/loading/patterns.ts';
+import { buildOpinionTimeline } from '../../candidates/replay/opinions.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
-import { buildOpinionTimeline } from '../../judge/candidates/opinions.ts';
-import { combinePatternsWithDetectors } from '../../judge/candidates/patterns.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { planFirstTestTrial } from './scenarios.ts';

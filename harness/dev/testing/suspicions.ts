@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import type { Result } from '../../base/result.ts';
-import { buildOpinionTimeline } from '../../judge/candidates/opinions.ts';
+import { buildOpinionTimeline } from '../../candidates/replay/opinions.ts';
 import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';

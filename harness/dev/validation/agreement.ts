@@ -3,7 +3,7 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { CheckVerdict } from '../../base/result/checks.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { poissonBounds } from '../../base/stats/intervals.ts';
-import type { CandidateSpec } from '../../judge/candidates/lineups.ts';
+import type { CandidateSpec } from '../../candidates/loading/lineups.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { TraceModelFlags } from '../../trace/generate/flags.ts';
 

@@ -11,7 +11,7 @@ import { ruleOfThreeUpperBound } from '../../base/stats/intervals.ts';
 import { computeHourlyRate } from '../../base/stats/mistakes.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatThreeDigits, HOUR } from '../../base/util/units.ts';
-import { resolveCandidates } from '../../judge/candidates/resolve.ts';
+import { resolveCandidates } from '../../candidates/loading/resolve.ts';
 import { poolEvidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { poolScenarios, type ScoredScenario } from '../../judge/scoring/aggregation/pool.ts';
 import { poolFalsePositiveRates } from '../../judge/scoring/aggregation/pooled-rate.ts';

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { decideComparison } from '../../../reports/sections/comparison-verdict.ts';
 import { Rng } from '../../base/stats/random.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
-import { parseDetectorInputs } from '../candidates/resolve.ts';
 import { compareSides } from './compare.ts';
 import { resultToComparisonSide } from './result.ts';
 

@@ -8,8 +8,8 @@ import * as z from 'zod';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { isObjectDetector } from '../candidates/kinds.ts';
-import { loadDetector } from '../candidates/load.ts';
+import { isObjectDetector } from '../../candidates/loading/kinds.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
 import { readStoredResult } from '../stored/result.ts';
 import type { ReplayMismatch, RunErrorCounts } from './explain.ts';
 

@@ -5,11 +5,11 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { Result } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { getTrialNumber } from '../../base/trial-number.ts';
+import { splitLabelIntoNameAndParams } from '../../candidates/loading/label.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
+import { resolveCandidatesByName } from '../../candidates/loading/resolve.ts';
 import { ScenarioTraceReader } from '../../trace/run-traces.ts';
 import type { TracedScenarioRun } from '../../trace/trace.ts';
-import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
-import { loadDetector } from '../candidates/load.ts';
-import { resolveCandidatesByName } from '../candidates/resolve.ts';
 import {
   buildExplanationHeader,
   DataVolumeCounter,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { resolveCandidateByName } from '../candidates/resolve.ts';
+import { resolveCandidateByName } from '../../candidates/loading/resolve.ts';
 import { describeCandidateToExplain } from './settings.ts';
 
 test('the model of a system can have a parameter that every detector accepts', async () => {

@@ -6,14 +6,14 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { IncidentCause } from '../../base/result/incident.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
+import { splitLabelIntoNameAndParams } from '../../candidates/loading/label.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
+import { parseSystemSettingValues } from '../../candidates/loading/systems.ts';
 import type { ModelledDetectorSpec, SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import { retriesContinuously, selectLeaseHolder } from '../../catalogue/systems/model/lease-holder.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { scaleModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { resolveSettingName } from '../../catalogue/systems/model/setting-names.ts';
-import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
-import { loadDetector } from '../candidates/load.ts';
-import { parseSystemSettingValues } from '../candidates/systems.ts';
 import {
   loadCandidateNeighbours,
   loadSystemNeighbours,

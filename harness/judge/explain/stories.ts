@@ -6,8 +6,8 @@
 import type { Ms } from '../../base/model/cluster.ts';
 import type { HeartbeatObstacle } from '../../base/result/incident.ts';
 import { findMax } from '../../base/stats/arrays.ts';
+import type { IncarnationHeartbeats } from '../../candidates/replay/replay.ts';
 import type { GroundTruthEvent, Observation, Trace, Trial } from '../../trace/trace.ts';
-import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import { HeartbeatSlidingWindow } from '../scoring/margins/heartbeats.ts';
 import type { PeerIncarnationHistory } from '../scoring/trial/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/trial/stories.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { resolveCandidates } from '../../candidates/loading/resolve.ts';
 import { planTestTrials } from '../../dev/testing/scenarios.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../dev/testing/simulated.ts';
 import { runSimulationTask } from '../../run/cluster/simulated/task.ts';
-import { resolveCandidates } from '../candidates/resolve.ts';
 import { createScoringFollowUp } from './follow-up.ts';
 import { unpackTrialScore } from './saved.ts';
 import { buildScoringPlan, TrialScorer } from './trial.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
-import { parseDetectorInputs } from '../candidates/resolve.ts';
 
 test('frequent restarts bias no rate, wherever in the period false positives begin', async () => {
   const { rows } = await scoreSimulatedScenario(

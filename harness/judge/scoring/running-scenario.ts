@@ -3,6 +3,7 @@ import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../base/mode
 import type { CheckResult } from '../../base/result/checks.ts';
 import { asFlatlineError, type FlatlineError } from '../../base/util/errors.ts';
 import { assertHeapAvailable } from '../../base/util/memory.ts';
+import { isObjectDetector } from '../../candidates/loading/kinds.ts';
 import {
   keepTrialLogs,
   liveTrialFolder,
@@ -12,7 +13,6 @@ import {
   scenarioTracePath,
 } from '../../trace/run-traces.ts';
 import type { RecordedTrial, TracedScenarioRun } from '../../trace/trace.ts';
-import { isObjectDetector } from '../candidates/kinds.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
 import type { SerializedScenarioTally } from './aggregation/scenario-tally.ts';
 import { hasLiveChecks } from './busy-host/review.ts';

@@ -3,6 +3,7 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import type { Expectation } from '../../base/model/checks.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
+import type { OpinionSource } from '../../candidates/replay/opinions.ts';
 import { buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
 import {
   buildHeartbeatColumns,
@@ -17,7 +18,6 @@ import {
   N2_TO_OBSERVER_LINK,
 } from '../../dev/testing/literal-trials.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
-import type { OpinionSource } from '../candidates/opinions.ts';
 import { buildScoringPlan, isCandidateInTrial, type ScoringPlan, TrialScorer } from './trial.ts';
 
 const fixed = (timeout: number): Candidate => ({

@@ -1,7 +1,7 @@
 /** Decides after how many heartbeats of a trace a replay assumes crashes, if each deadline needs a search. */
 import type { Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
-import type { CrashSample } from '../candidates/crash-sample.ts';
+import type { CrashSample } from '../../candidates/replay/crash-sample.ts';
 import { CRASHES_PER_RUN } from '../scoring/assumed-crashes/draw.ts';
 import type { ReplayableSenderLife } from '../scoring/margins/heartbeats.ts';
 import type { ReplayInput } from './replay-input.ts';

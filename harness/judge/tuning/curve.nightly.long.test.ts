@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { detectors } from '../../../detectors/index.ts';
 import type { Detector } from '../../base/detector.ts';
+import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../../candidates/replay/replay.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../candidates/replay.ts';
 import { toReplayableLife } from '../scoring/margins/heartbeats.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
 import {

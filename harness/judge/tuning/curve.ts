@@ -8,12 +8,12 @@
 import type { FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { partitionPoint } from '../../base/stats/arrays.ts';
+import type { InFlightCrashes, InFlightHeartbeat } from '../../candidates/replay/in-flight.ts';
+import { findInFlightDetection } from '../../candidates/replay/in-flight.ts';
+import type { ReorderedHeartbeatFeed } from '../../candidates/replay/reordered.ts';
+import { type IncarnationHeartbeats, meanOfClampedUniform } from '../../candidates/replay/replay.ts';
 import { getDeparture } from '../../trace/ping-delays.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
-import type { InFlightCrashes, InFlightHeartbeat } from '../candidates/in-flight.ts';
-import { findInFlightDetection } from '../candidates/in-flight.ts';
-import type { ReorderedHeartbeatFeed } from '../candidates/reordered.ts';
-import { type IncarnationHeartbeats, meanOfClampedUniform } from '../candidates/replay.ts';
 import { DetectionTimeDistribution, type MixturePart } from './detection-times.ts';
 
 /**

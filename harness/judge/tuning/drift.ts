@@ -3,7 +3,7 @@
  * system with a response timeout would mistake for slow responses.
  */
 import type { Ms } from '../../base/model/cluster.ts';
-import type { IncarnationHeartbeats } from '../candidates/replay.ts';
+import type { IncarnationHeartbeats } from '../../candidates/replay/replay.ts';
 
 /** Clocks rarely drift by more than 200 ppm, so a faster change in delay is attributed to the network. */
 const MAX_DRIFT_RATE = 200e-6;

@@ -2,11 +2,11 @@
 
 import { describe, expect, test } from 'vitest';
 import type { ConfidenceBounds } from '../../base/stats/intervals.ts';
+import { parseDetectorFlag } from '../../candidates/loading/parse.ts';
+import { Replay } from '../../candidates/replay/replay.ts';
 import { generateSmallLossyTrace } from '../../dev/testing/traces.ts';
 import { resolveNamedDetectors } from '../../operations/tune/judge/named-detectors.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { parseDetectorFlag } from '../candidates/parse.ts';
-import { Replay } from '../candidates/replay.ts';
 import { toExactTask } from './best-settings.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
 import { buildReplayInput } from './replay-input.ts';

@@ -16,7 +16,7 @@ import {
   falsePositiveDurationBounds,
   suspectedTimeFractionBounds,
 } from '../../base/stats/rates.ts';
-import type { ReplayTotals } from '../candidates/replay.ts';
+import type { ReplayTotals } from '../../candidates/replay/replay.ts';
 import { toHourlyRateEstimate } from '../scoring/totals/estimates.ts';
 import { formatAggregateId, type ReplayedDetectionTimes } from '../scoring/totals/metric.ts';
 import type { TradeoffCurveAccumulator } from './curve.ts';

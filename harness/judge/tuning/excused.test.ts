@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from 'vitest';
 import fixed from '../../../detectors/fixed.ts';
+import { Replay } from '../../candidates/replay/replay.ts';
 import { buildSteadyHeartbeats, buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
 import { listSilencesLongestFirst } from '../../operations/tune/judge/silences.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
-import { Replay } from '../candidates/replay.ts';
 import { toReplayableLife } from '../scoring/margins/heartbeats.ts';
 import { findLongestSilence } from './lives.ts';
 import {

@@ -4,8 +4,8 @@
  */
 import type { Ms } from '../../base/model/cluster.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
+import type { IncarnationHeartbeats } from '../../candidates/replay/replay.ts';
 import { allocateHeartbeatColumns } from '../../trace/store.ts';
-import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 
 /** The times between two successive heartbeats, on the clocks of the observer and of the sender. */
 interface Step {

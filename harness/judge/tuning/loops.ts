@@ -1,6 +1,6 @@
 /** Loads the hot loops that replay heartbeats. */
 import { importSeparateInstance } from '../../base/util/modules.ts';
-import { importReplayClassCopy } from '../candidates/load.ts';
+import { importReplayClassCopy } from '../../candidates/loading/load.ts';
 import type * as curves from './curve.ts';
 import type { ReplayLoopClasses } from './task.ts';
 

@@ -1,12 +1,12 @@
 /** Compares the detection times of a replay with those of a new detector for each crash. */
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
+import { Replay } from '../../candidates/replay/replay.ts';
 import { arithmeticMean } from '../../dev/testing/simulated.ts';
 import { buildSteadyHeartbeats, buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
 import { SIMULATED_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
-import { loadDetector } from '../candidates/load.ts';
-import { Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
 import { buildReplayInput } from './replay-input.ts';
 import { runReplayTask } from './task.ts';

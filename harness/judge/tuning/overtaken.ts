@@ -1,5 +1,5 @@
 /**
- * Replays the crashes that follow an overtaken heartbeat (see `candidates/in-flight.ts`). A detector cannot be
+ * Replays the crashes that follow an overtaken heartbeat (see `replay/in-flight.ts`). A detector cannot be
  * copied, so each needs a replay of its own, and a long trace gets a stratified sample of them.
  */
 
@@ -8,8 +8,8 @@ import type { Ms } from '../../base/model/cluster.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { forwardAnnouncements, UNREAD } from '../../base/upcoming-heartbeats.ts';
-import type { DeadlineShift, InFlightCrashes, InFlightHeartbeat } from '../candidates/in-flight.ts';
-import type { IncarnationHeartbeats } from '../candidates/replay.ts';
+import type { DeadlineShift, InFlightCrashes, InFlightHeartbeat } from '../../candidates/replay/in-flight.ts';
+import type { IncarnationHeartbeats } from '../../candidates/replay/replay.ts';
 import type { ReplayableSenderLife } from '../scoring/margins/heartbeats.ts';
 import { HeartbeatSlidingWindow } from '../scoring/margins/heartbeats.ts';
 import { groupOvertakenByBase } from '../scoring/margins/overtaken.ts';

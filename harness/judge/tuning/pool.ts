@@ -9,8 +9,8 @@ import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
 import { hashFlatlineSource } from '../../base/util/hash.ts';
 import { collectFilesForWorkers } from '../../base/workers/user-files.ts';
-import { isObjectDetector } from '../candidates/kinds.ts';
-import { Replay } from '../candidates/replay.ts';
+import { isObjectDetector } from '../../candidates/loading/kinds.ts';
+import { Replay } from '../../candidates/replay/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
 import type { ReplayPoolOptions } from './pool-options.ts';
 import {

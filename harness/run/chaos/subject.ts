@@ -6,16 +6,16 @@ import type { Candidate, PatternConfiguration, WrittenParams } from '../../base/
 import type { Ms } from '../../base/model/cluster.ts';
 import { isRealSystem } from '../../base/subject.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
-import { isObjectDetector } from '../../judge/candidates/kinds.ts';
-import { formatWrittenParams, toWrittenParams } from '../../judge/candidates/label.ts';
-import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
-import { getObjectDetector, loadDetector } from '../../judge/candidates/load.ts';
-import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
+import { isObjectDetector } from '../../candidates/loading/kinds.ts';
+import { formatWrittenParams, toWrittenParams } from '../../candidates/loading/label.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../candidates/loading/lineups.ts';
+import { getObjectDetector, loadDetector } from '../../candidates/loading/load.ts';
 import {
   type ParsedDetectors,
   parseDetectorInputs,
   resolveCandidates,
-} from '../../judge/candidates/resolve.ts';
+} from '../../candidates/loading/resolve.ts';
+import { normalizeRequestedSystems } from '../../candidates/programs/real-systems.ts';
 import type { ScenarioOverrides } from '../scenario/overrides.ts';
 
 /** Returns the flags that select only this configuration, with paths from the working directory. */

@@ -1,6 +1,7 @@
 /** Runs a user's observer on the engine for protocols, over the links of its scenario. */
 import type { ObserverConfiguration } from '../../base/model/candidate.ts';
 import type { Ms, NodeId, OpinionState } from '../../base/model/cluster.ts';
+import type { ObserverOutput, RunningObserver } from '../../candidates/observers/host.ts';
 import {
   definePattern,
   type Handlers,
@@ -8,7 +9,6 @@ import {
   type Pattern,
   type PatternNode,
 } from '../../catalogue/patterns/define.ts';
-import type { ObserverOutput, RunningObserver } from '../../judge/candidates/observers/host.ts';
 import type { ObserverRole, SendSchedule } from './observer-role.ts';
 import { createHeartbeatScheduler, type HeartbeatScheduler } from './push.ts';
 

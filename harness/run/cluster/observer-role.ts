@@ -2,7 +2,7 @@
 import type { ObserverConfiguration } from '../../base/model/candidate.ts';
 import { linkName, type Ms, type NodeId } from '../../base/model/cluster.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
-import { derivePeriodicCheckPhase } from '../../judge/candidates/drawn-context.ts';
+import { derivePeriodicCheckPhase } from '../../candidates/replay/drawn-context.ts';
 import { deriveIntervalJitter, type IntervalJitter } from './push.ts';
 
 /** When flatline sends the heartbeats of a node, or the pings that its peer answers with heartbeats. */

@@ -1,8 +1,8 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Clock, Ms, NodeId } from '../../base/model/cluster.ts';
-import type { TimedContext } from '../../judge/candidates/clock/stand-ins.ts';
-import { OpinionTracker } from '../../judge/candidates/opinion-tracker.ts';
+import type { TimedContext } from '../../candidates/clock/stand-ins.ts';
+import { OpinionTracker } from '../../candidates/replay/opinion-tracker.ts';
 import { type JournalWriter, OPINION_FLAG, RECORD_KIND } from '../../trace/journal.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import type { Heartbeat } from './push.ts';

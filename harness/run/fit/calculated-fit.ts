@@ -7,9 +7,9 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { partitionPoint } from '../../base/stats/arrays.ts';
-import { findConstantTimeout, withConstantTimeout } from '../../judge/candidates/constant-timeout.ts';
-import { loadDetector } from '../../judge/candidates/load.ts';
-import { formatDetectorParamValues } from '../../judge/candidates/param-values.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
+import { formatDetectorParamValues } from '../../candidates/loading/param-values.ts';
+import { findConstantTimeout, withConstantTimeout } from '../../candidates/traits/constant-timeout.ts';
 import { prepareRateCalculation } from '../../judge/scoring/calculation/coverage.ts';
 import {
   findShortestSufficientTimeout,

@@ -6,15 +6,15 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { MeasuredMarginCurve } from '../../base/result/curves.ts';
-import { rejectInvalidGrid } from '../../judge/candidates/grid-problems.ts';
-import { isExternalProgram, withoutOwnTrials } from '../../judge/candidates/kinds.ts';
+import { rejectInvalidGrid } from '../../candidates/loading/grid-problems.ts';
+import { isExternalProgram, withoutOwnTrials } from '../../candidates/loading/kinds.ts';
 import {
   formatConfigurationLabel,
   formatWrittenParams,
   toWrittenParams,
-} from '../../judge/candidates/label.ts';
-import { loadDetector } from '../../judge/candidates/load.ts';
-import { formatDetectorReference } from '../../judge/candidates/reference.ts';
+} from '../../candidates/loading/label.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
+import { formatDetectorReference } from '../../candidates/loading/reference.ts';
 import { listFreeAxes, type SearchSubject } from '../../judge/scoring/margins/ranges.ts';
 import type { DetectorFit } from '../../judge/tuning/search/fit-detector.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { planRun } from '../../app/config/select.ts';
 import { defineDetector } from '../../base/detector.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { fitScenarios } from './fit-run.ts';
 
 skipOverheadMeasurement();

@@ -5,7 +5,7 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { listParts } from '../../base/model/parts.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
-import { withConstantTimeout } from '../../judge/candidates/constant-timeout.ts';
+import { withConstantTimeout } from '../../candidates/traits/constant-timeout.ts';
 import { leaveUnfitted } from '../../judge/tuning/search/fit-detector.ts';
 import { applyFit, type FittedCandidate, listRowsOfFit, omitDuplicates } from './candidates.ts';
 import type { PlannedBudget, PlannedGroup } from './group-plan.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { sum } from '../../base/stats/arrays.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { CloseCallFinder } from '../../judge/scoring/margins/close-calls.ts';
 import { countScoreFalsePositives } from '../../judge/scoring/margins/score.ts';
 import { sumSuspicionCounts } from '../../judge/scoring/totals/estimates.ts';

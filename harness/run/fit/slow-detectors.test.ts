@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineDetector } from '../../base/detector.ts';
-import { registerObjectDetector } from '../../judge/candidates/load.ts';
+import { registerObjectDetector } from '../../candidates/loading/load.ts';
 import { describeSlowFit, measureHeartbeatTime } from './slow-detectors.ts';
 
 test.each([

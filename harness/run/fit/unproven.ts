@@ -3,7 +3,7 @@ import type { FittedSetting } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
-import { loadDetector } from '../../judge/candidates/load.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
 import { warnOfShortTrials } from '../../judge/scoring/totals/short-trials.ts';
 import { sumScoredPhases } from '../scenario/adapt.ts';
 import { planDecidingRun, withBudget } from './exposure.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sumBy } from '../../base/stats/arrays.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { defineFault } from '../../catalogue/faults/define.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from '../scenario/load.ts';
 import { planTuning } from './tuning-plan.ts';

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import { defineDetector } from '../../base/detector.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 import * as monitors from '../../dev/testing/subjects/monitors.js';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { findSuite } from './find.ts';
 
 /** These have their tests in `observer-scenarios.long.test.ts`. */

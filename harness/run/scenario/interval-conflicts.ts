@@ -1,8 +1,8 @@
 /** Rejects `--interval` for subjects that set their own heartbeat interval. */
 import type { PatternConfiguration } from '../../base/model/candidate.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
-import type { RequestedRealSystems } from '../../judge/candidates/programs/real-systems.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../candidates/loading/lineups.ts';
+import type { RequestedRealSystems } from '../../candidates/programs/real-systems.ts';
 
 export function rejectIntervalWithSystems({ written }: RequestedRealSystems): never {
   const [name] = written[0]!.split(':');

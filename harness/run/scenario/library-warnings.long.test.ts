@@ -2,8 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { detectors } from '../../../detectors/index.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { findSuite, listBuiltInScenarios } from './find.ts';
 import { parseScenario } from './parse.ts';
 

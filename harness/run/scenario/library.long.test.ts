@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { planRun } from '../../app/config/select.ts';
 import { HOUR } from '../../base/util/units.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { findSuite, listBuiltInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';

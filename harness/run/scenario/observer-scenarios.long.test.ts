@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { planRun } from '../../app/config/select.ts';
 import { HOUR } from '../../base/util/units.ts';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 
 const FILE = fileURLToPath(new URL('../../dev/testing/subjects/fleets.js', import.meta.url));
 const SCENARIOS = ['ci-peers', 'ci-observer'];

@@ -6,7 +6,7 @@ import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { MINUTE } from '../../base/util/units.ts';
-import { createUnfitModelError } from '../../judge/candidates/unfit-model.ts';
+import { createUnfitModelError } from '../../candidates/loading/unfit-model.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import { isFromFlags } from './given.ts';
 import { hasFault, hasOnlyModels } from './heartbeat-parts.ts';

@@ -11,7 +11,7 @@ import { hasObserver } from '../../base/subject.ts';
 import { listBudgets } from '../../base/util/budgets.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { formatRateExact } from '../../base/util/rate.ts';
-import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../candidates/loading/resolve.ts';
 import { DEFAULT_BUDGET_PER_LINK_HOUR } from '../../judge/scoring/totals/budget.ts';
 import { type ClusterCapabilities, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import type { AdaptedScenario } from './adapt.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
 import { compare, defineDetector, run } from '../../index.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 

@@ -4,10 +4,10 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import { rejectInvalidGrid } from '../../judge/candidates/grid-problems.ts';
-import { isExternalProgram } from '../../judge/candidates/kinds.ts';
-import { loadDetector } from '../../judge/candidates/load.ts';
-import { listWrittenSettings } from '../../judge/candidates/param-values.ts';
+import { rejectInvalidGrid } from '../../candidates/loading/grid-problems.ts';
+import { isExternalProgram } from '../../candidates/loading/kinds.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
+import { listWrittenSettings } from '../../candidates/loading/param-values.ts';
 import { ParamRanges } from '../../judge/scoring/margins/ranges.ts';
 import {
   countHeartbeatsForFitToSettle,

@@ -4,8 +4,8 @@ import type { Scenario } from '../../base/model/scenario.ts';
 import { unique } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatList } from '../../base/util/text.ts';
-import { type CandidateSpec, DETECTOR_PRESET_NAMES } from '../../judge/candidates/lineups.ts';
-import { loadDetector } from '../../judge/candidates/load.ts';
+import { type CandidateSpec, DETECTOR_PRESET_NAMES } from '../../candidates/loading/lineups.ts';
+import { loadDetector } from '../../candidates/loading/load.ts';
 
 interface SuitedCandidates {
   readonly candidates: readonly Candidate[];

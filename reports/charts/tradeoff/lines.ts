@@ -7,7 +7,7 @@ import { isConnectionSweep } from '../../../harness/base/result/subject.ts';
 import { unique } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { formatRateUnitName, type RateScale } from '../../../harness/base/util/rate.ts';
-import { splitLabelIntoNameAndParams } from '../../../harness/judge/candidates/label.ts';
+import { splitLabelIntoNameAndParams } from '../../../harness/candidates/loading/label.ts';
 import { isSameStep } from '../../../harness/judge/scoring/curves/points.ts';
 import {
   type PooledCurve,

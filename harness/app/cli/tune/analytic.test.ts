@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
-import { parseDetectorFlag } from '../../../judge/candidates/parse.ts';
+import { parseDetectorFlag } from '../../../candidates/loading/parse.ts';
 import type { AnalyticTuneResult } from '../../../operations/tune/judge/chen.ts';
 import { type AnalyticTuneOptions, printAnalyticConfiguration } from './analytic.ts';
 

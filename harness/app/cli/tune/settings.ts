@@ -4,7 +4,7 @@ import type { Ms, Transport } from '../../../base/model/cluster.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { parseAssignments } from '../../../base/util/assignments.ts';
 import { EXIT_CODES, FlatlineError } from '../../../base/util/errors.ts';
-import { splitSpec } from '../../../judge/candidates/parse.ts';
+import { splitSpec } from '../../../candidates/loading/parse.ts';
 import { publishTuneReport, type TuneOutputOptions } from './output.ts';
 import { tuneEachSystem } from './several.ts';
 

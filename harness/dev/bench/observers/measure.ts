@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { install } from '@sinonjs/fake-timers';
 import { Rng } from '../../../base/stats/random.ts';
-import { getProcessCpuTime } from '../../../judge/candidates/bench/cpu-time.ts';
+import { getProcessCpuTime } from '../../../judge/bench/cpu-time.ts';
 import { scoreSimulatedScenario } from '../../testing/score-simulated.ts';
 import { printLine } from '../print.ts';
 import { DESIGNS, type Design } from './subjects.ts';

@@ -7,6 +7,7 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import type { Figures } from '../../../base/result/row.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import {
   getDefaultSettingValues,
@@ -14,7 +15,6 @@ import {
   withClusterSize,
 } from '../../../catalogue/systems/model/define.ts';
 import { predictFigures } from '../../../catalogue/systems/model/figures.ts';
-import { parseDetectorInputs } from '../../../judge/candidates/resolve.ts';
 import { findSuite } from '../../../run/scenario/find.ts';
 import type { FaultInput } from '../../../run/scenario/schema.ts';
 import { scoreSimulatedScenario } from '../score-simulated.ts';

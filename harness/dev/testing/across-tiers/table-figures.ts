@@ -7,8 +7,8 @@ import type { WrapperParams } from '../../../base/detector.ts';
 import type { Ms, Transport } from '../../../base/model/cluster.ts';
 import type { Row } from '../../../base/result/row.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { formatWrittenParams, toWrittenParams } from '../../../judge/candidates/label.ts';
-import { detectorPresets } from '../../../judge/candidates/lineups.ts';
+import { formatWrittenParams, toWrittenParams } from '../../../candidates/loading/label.ts';
+import { detectorPresets } from '../../../candidates/loading/lineups.ts';
 import type { ComparedSetting } from '../../../judge/tuning/settings-result.ts';
 import type { FaultInput, ScenarioInput } from '../../../run/scenario/schema.ts';
 

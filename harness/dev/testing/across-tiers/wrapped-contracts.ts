@@ -2,11 +2,11 @@
 import { test } from 'vitest';
 import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../../base/detector.ts';
+import { loadDetector } from '../../../candidates/loading/load.ts';
+import { resolveCandidatesByName } from '../../../candidates/loading/resolve.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { getDefaultSettingValues } from '../../../catalogue/systems/model/define.ts';
-import { buildContractChecks } from '../../../judge/candidates/contract/index.ts';
-import { loadDetector } from '../../../judge/candidates/load.ts';
-import { resolveCandidatesByName } from '../../../judge/candidates/resolve.ts';
+import { buildContractChecks } from '../../../judge/contract/index.ts';
 import { type SlowTier, selectTierCases } from './variations.ts';
 
 interface ContractCase {

@@ -4,10 +4,10 @@
  */
 import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
-import { dropStaleHeartbeats } from '../../../judge/candidates/fresh.ts';
-import { loadDetector } from '../../../judge/candidates/load.ts';
-import { buildOpinionTimeline, createOpinionSource } from '../../../judge/candidates/opinions.ts';
-import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
+import { loadDetector } from '../../../candidates/loading/load.ts';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
+import { dropStaleHeartbeats } from '../../../candidates/replay/fresh.ts';
+import { buildOpinionTimeline, createOpinionSource } from '../../../candidates/replay/opinions.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
 import { estimateMeanWithError } from '../agreement.ts';

@@ -5,9 +5,9 @@ import {
   kaplanMeierFromFrequencies,
   quantileConfidenceInterval,
 } from '../../../base/stats/survival.ts';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
 import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../../dev/testing/simulated.ts';
-import { resolveCandidates } from '../../candidates/resolve.ts';
 import { buildScoringPlan, TrialScorer } from '../trial.ts';
 
 const NONE = { times: [], counts: [] };

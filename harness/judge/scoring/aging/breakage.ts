@@ -6,7 +6,7 @@ import { collectProbeTimeouts } from '../../../base/timeout-probe.ts';
 import { UNREAD } from '../../../base/upcoming-heartbeats.ts';
 import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { cacheDetectorProbe } from '../../candidates/probe-cache.ts';
+import { cacheDetectorProbe } from '../../../candidates/traits/probe-cache.ts';
 
 /** An old detector threw an error, or returned a deadline that is not a number. */
 export class OldAgeFailure extends Error {

@@ -5,9 +5,9 @@ import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { sumScoredTime } from '../../../base/result/values.ts';
 import { findLastStartedSpanIndex, unique } from '../../../base/stats/arrays.ts';
 import type { UpcomingHeartbeats } from '../../../base/upcoming-heartbeats.ts';
+import { dropStaleHeartbeats, splitByIncarnation } from '../../../candidates/replay/fresh.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { dropStaleHeartbeats, splitByIncarnation } from '../../candidates/fresh.ts';
 import { isCandidateInTrial } from '../trial.ts';
 
 /** A fault that covers this share of the scored time is a property of the network. A judgement call. */

@@ -8,15 +8,15 @@ import { findMax, findMin, median } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { GOLDEN_RATIO_CONJUGATE } from '../../../base/stats/random.ts';
 import type { UpcomingHeartbeats } from '../../../base/upcoming-heartbeats.ts';
-import { findRehearsalCeiling } from '../../candidates/observers/candidate.ts';
-import type { ObserverSubject } from '../../candidates/observers/host.ts';
-import { measureRecovery, measureTimeout } from '../../candidates/observers/outages.ts';
-import { CALM_DELAY_MS, Rehearsal, type ScriptedNetwork } from '../../candidates/observers/rehearsal.ts';
+import { findRehearsalCeiling } from '../../../candidates/observers/candidate.ts';
+import type { ObserverSubject } from '../../../candidates/observers/host.ts';
+import { measureRecovery, measureTimeout } from '../../../candidates/observers/outages.ts';
+import { CALM_DELAY_MS, Rehearsal, type ScriptedNetwork } from '../../../candidates/observers/rehearsal.ts';
 import {
   hostTurns,
   type OldTrialSimulator,
   type VirtualObserver,
-} from '../../candidates/observers/virtual-observer.ts';
+} from '../../../candidates/observers/virtual-observer.ts';
 import { HEARTBEATS_UNTIL_SETTLED } from '../trial/settling.ts';
 import { isCandidateInTrial } from '../trial.ts';
 import { isDetectorError, OldAgeFailure } from './breakage.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { defineDetector } from '../../../base/detector.ts';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
 import { sweep } from '../../../dev/testing/subjects/monitors.js';
-import { parseDetectorInputs } from '../../candidates/resolve.ts';
 
 /** @param getTimeout takes the number of heartbeats so far, and returns a timeout in milliseconds */
 function byAge(getTimeout) {

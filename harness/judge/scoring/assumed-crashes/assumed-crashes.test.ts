@@ -1,9 +1,9 @@
 /** Detection times of assumed crashes, against arithmetic and against real crashes. */
 import { expect, test } from 'vitest';
 import { defineDetector } from '../../../base/detector.ts';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
-import { parseDetectorInputs } from '../../candidates/resolve.ts';
 
 const HOLD = { fault: 'partition', kind: 'hold', for: '10s', every: '100s', staggered: true } as const;
 

@@ -10,10 +10,10 @@ import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { sumBy, upperBound } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { GOLDEN_RATIO_CONJUGATE, Rng } from '../../../base/stats/random.ts';
+import type { InFlightHeartbeat } from '../../../candidates/replay/in-flight.ts';
+import { sliceReorderedHeartbeats } from '../../../candidates/replay/reordered.ts';
 import { getDeparture } from '../../../trace/ping-delays.ts';
 import { type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
-import type { InFlightHeartbeat } from '../../candidates/in-flight.ts';
-import { sliceReorderedHeartbeats } from '../../candidates/reordered.ts';
 import {
   HeartbeatSlidingWindow,
   type ReplayableSenderLife,

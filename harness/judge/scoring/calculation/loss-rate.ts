@@ -11,6 +11,7 @@ import { Rng } from '../../../base/stats/random.ts';
 import { findTransmissionTime } from '../../../base/tcp-stream.ts';
 import { UNREAD } from '../../../base/upcoming-heartbeats.ts';
 import { HOUR } from '../../../base/util/units.ts';
+import { findConstantTimeout } from '../../../candidates/traits/constant-timeout.ts';
 import { getEvenRandomSource } from '../../../catalogue/systems/model/random-timing.ts';
 import {
   canNoticeLateness,
@@ -22,7 +23,6 @@ import {
   type Watcher,
   withoutSlowLink,
 } from '../../../catalogue/systems/model/watcher.ts';
-import { findConstantTimeout } from '../../candidates/constant-timeout.ts';
 import { calculateFixedRate } from './fixed-rate.ts';
 import { buildLossyLinkModel } from './link-model.ts';
 import { PROBED_PHASE } from './reactions.ts';

@@ -13,7 +13,7 @@ import { clopperPearsonBounds } from '../../../base/stats/intervals.ts';
 import { computeMedianDetectionTime, findCurveQuantile } from '../../../base/stats/survival.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { formatPercent } from '../../../base/util/units.ts';
-import { DETECTION_CEILING_TEXT } from '../../candidates/timeout.ts';
+import { DETECTION_CEILING_TEXT } from '../../../candidates/traits/timeout.ts';
 import type { CrashDetectionStats } from '../aggregation/events.ts';
 import {
   computeEffectiveSampleSize,

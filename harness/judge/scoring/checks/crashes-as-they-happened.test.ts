@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineDetector } from '../../../base/detector.ts';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
-import { parseDetectorInputs } from '../../candidates/resolve.ts';
 
 async function judge(scenario, detector) {
   const detectors = parseDetectorInputs([detector], '.');

@@ -5,7 +5,7 @@
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { ClusterKind } from '../../../base/model/cluster.ts';
 import { hidesHeartbeats, isDetector, isRealSystem } from '../../../base/subject.ts';
-import { isExternalProgram } from '../../candidates/kinds.ts';
+import { isExternalProgram } from '../../../candidates/loading/kinds.ts';
 
 /** The candidate that a threshold is applied to, and the kind of run that it is in. */
 export interface ThresholdSubject {

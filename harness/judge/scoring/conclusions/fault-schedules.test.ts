@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { CAPABILITIES_BY_CLUSTER } from '../../../run/cluster/capabilities.ts';
 import { buildScenarioFromFlags } from '../../../run/scenario/from-flags/build.ts';
 import { loadScenario } from '../../../run/scenario/load.ts';
-import { parseDetectorInputs } from '../../candidates/resolve.ts';
 import { warnOfFaultSchedules } from './fault-schedules.ts';
 
 async function planPauses(schedule, interval) {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
 import {
@@ -7,7 +8,6 @@ import {
   REPEATED_CRASHES_SCENARIO,
   scoreScriptedTrials,
 } from '../../../dev/testing/trials.ts';
-import { resolveCandidates } from '../../candidates/resolve.ts';
 import { LatenessTally } from '../overhead/lateness.ts';
 import { findFailoverWarnings } from '../programs/failover-warnings.ts';
 

@@ -1,9 +1,9 @@
 /** Holds the points of curves to plain runs of their settings. */
 import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
 import { defineDetector } from '../../../index.ts';
-import { parseDetectorInputs } from '../../candidates/resolve.ts';
 import { requestCurvesIfNeeded } from './request.ts';
 
 /** Has loss, overtaken heartbeats, pauses, restarts, and crashes that are shorter than some timeouts. */

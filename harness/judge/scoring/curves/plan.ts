@@ -8,8 +8,8 @@ import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { CurveDensity, NoCurveReason } from '../../../base/result/curves.ts';
 import { findMax, findMin, partitionPoint, unique } from '../../../base/stats/arrays.ts';
-import { isExternalProgram } from '../../candidates/kinds.ts';
-import { formatDetectorParamValues, roundToThreeDigits } from '../../candidates/param-values.ts';
+import { isExternalProgram } from '../../../candidates/loading/kinds.ts';
+import { formatDetectorParamValues, roundToThreeDigits } from '../../../candidates/loading/param-values.ts';
 import { type DetectorParams, listMarginValues, ParamRanges } from '../margins/ranges.ts';
 import {
   type CurveReplay,

@@ -3,7 +3,7 @@ import type { Candidate } from '../../../base/model/candidate.ts';
 import type { MarginCurvePoint, MeasuredMarginCurve, WorstLinkGroup } from '../../../base/result/curves.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { HOUR, roundToMicroseconds } from '../../../base/util/units.ts';
-import { formatDetectorParamValues } from '../../candidates/param-values.ts';
+import { formatDetectorParamValues } from '../../../candidates/loading/param-values.ts';
 import { toRateEvidence } from '../margins/score.ts';
 import { BLOCKS_PER_SCENARIO } from '../margins/trial-ranges.ts';
 import { estimateFalsePositiveRate, estimateRatePerMs, type RateEvidence } from '../totals/estimates.ts';

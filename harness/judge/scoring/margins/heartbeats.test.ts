@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import type { IncarnationHeartbeats } from '../../candidates/replay.ts';
+import type { IncarnationHeartbeats } from '../../../candidates/replay/replay.ts';
 import {
   HeartbeatSlidingWindow,
   iterateHeartbeatChunks,

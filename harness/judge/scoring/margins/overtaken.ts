@@ -1,8 +1,8 @@
-/** Finds the heartbeats that a crash would have kept from being overtaken (see `candidates/in-flight.ts`). */
+/** Finds the heartbeats that a crash would have kept from being overtaken (see `replay/in-flight.ts`). */
 
 import type { Ms } from '../../../base/model/cluster.ts';
+import type { InFlightHeartbeat } from '../../../candidates/replay/in-flight.ts';
 import { getDeparture, getPingDelay } from '../../../trace/ping-delays.ts';
-import type { InFlightHeartbeat } from '../../candidates/in-flight.ts';
 import { HeartbeatSlidingWindow, iterateHeartbeatChunks, type ReplayableSenderLife } from './heartbeats.ts';
 
 interface OvertakenHeartbeat {

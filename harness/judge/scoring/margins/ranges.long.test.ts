@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
-import { smokeTestDetector } from '../../candidates/create.ts';
-import { formatDetectorParamValues } from '../../candidates/param-values.ts';
+import { smokeTestDetector } from '../../../candidates/loading/create.ts';
+import { formatDetectorParamValues } from '../../../candidates/loading/param-values.ts';
 import { type DetectorParams, ParamRanges } from './ranges.ts';
 
 const INTERVAL_MS = 1000;

@@ -3,11 +3,11 @@
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
+import { splitOnce } from '../../../candidates/replay/fresh.ts';
+import type { IncarnationHeartbeats } from '../../../candidates/replay/replay.ts';
+import { getDetectionCeiling } from '../../../candidates/traits/timeout.ts';
 import { intersectSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { splitOnce } from '../../candidates/fresh.ts';
-import type { IncarnationHeartbeats } from '../../candidates/replay.ts';
-import { getDetectionCeiling } from '../../candidates/timeout.ts';
 import { findDetectionHorizon, type PairScoringContext } from '../trial/observation.ts';
 import type { ObserverPeerPair } from '../trial/pairs.ts';
 import { type ReplayableSenderLife, viewAsReplayableLife } from './heartbeats.ts';

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterSystemConfiguration } from '../../../base/model/candidate.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { countMonitoringPairs } from '../../../base/watching.ts';
+import { buildOpinionTimeline } from '../../../candidates/replay/opinions.ts';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { buildTestClusterSystem } from '../../../dev/testing/literal-patterns.ts';
 import {
@@ -12,7 +13,6 @@ import {
   buildTestNodeLife,
 } from '../../../dev/testing/literal-trials.ts';
 import type { NodeIncarnation, OpinionChange, RealSystemRecord } from '../../../trace/trace.ts';
-import { buildOpinionTimeline } from '../../candidates/opinions.ts';
 import { evaluateThresholds } from '../checks/checks.ts';
 import { collectClusterEvidence } from '../totals/cluster.ts';
 import { estimateUnobservedCrashes, sumSuspicionCounts } from '../totals/estimates.ts';

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { parseDetectorInputs, resolveCandidates } from '../../../candidates/loading/resolve.ts';
 import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../../dev/testing/simulated.ts';
@@ -8,7 +9,6 @@ import {
   scoreScriptedTrials,
 } from '../../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
-import { parseDetectorInputs, resolveCandidates } from '../../candidates/resolve.ts';
 import { scoreScenario } from '../score.ts';
 
 /**

@@ -8,8 +8,8 @@ import { isProportionSignificantlyBelow } from '../../../base/stats/intervals.ts
 import { computeHourlyRate } from '../../../base/stats/mistakes.ts';
 import { MIN_BLOCKS_FOR_CI } from '../../../base/stats/rates.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
+import type { DeadlineReader } from '../../../candidates/replay/replay.ts';
 import { TIME_EPSILON_MS } from '../../../trace/timeline.ts';
-import type { DeadlineReader } from '../../candidates/replay.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import type { PairScoringContext } from '../trial/observation.ts';
 import { estimateRatePerMs } from './estimates.ts';

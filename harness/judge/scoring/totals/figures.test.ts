@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { PooledResult } from '../../../base/result.ts';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../../dev/testing/results.ts';
 import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import { createInMemoryTrialSource, scoreScriptedTrials } from '../../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
-import { resolveCandidates } from '../../candidates/resolve.ts';
 import { poolScenarios, type ScoredScenario } from '../aggregation/pool.ts';
 import { scoreScenario } from '../score.ts';
 import { poolFigures } from './figures.ts';

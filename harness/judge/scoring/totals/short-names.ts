@@ -3,8 +3,8 @@
  */
 
 import type { Row } from '../../../base/result/row.ts';
-import { splitLabelIntoNameAndParams } from '../../candidates/label.ts';
-import { SYSTEM_MODEL_PREFIX } from '../../candidates/lineups.ts';
+import { splitLabelIntoNameAndParams } from '../../../candidates/loading/label.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../../candidates/loading/lineups.ts';
 
 type LabelParts = ReturnType<typeof splitLabelIntoNameAndParams>;
 

@@ -14,9 +14,9 @@ import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
+import { countsAsDetection, measureCalmTimeout } from '../../../candidates/traits/timeout.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { intersectSpans, mergeSpans, totalSpanDuration } from '../../../trace/timeline.ts';
-import { countsAsDetection, measureCalmTimeout } from '../../candidates/timeout.ts';
 import { findPlannedObservation } from '../checks/planned-sample.ts';
 import { isFalsePositiveCheck } from './budget.ts';
 

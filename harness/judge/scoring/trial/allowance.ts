@@ -10,8 +10,8 @@ import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { hidesHeartbeats } from '../../../base/subject.ts';
+import type { FreshHeartbeats } from '../../../candidates/replay/fresh.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import type { FreshHeartbeats } from '../../candidates/fresh.ts';
 
 /**
  * The time that a subject has to trust a recovered peer again. An allowance can have two limits: one counts

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
-import { parseDetectorInputs } from '../../candidates/resolve.ts';
 
 const SOMETIMES = { for: '2s', every: '20s', staggered: true } as const;
 

@@ -1,8 +1,8 @@
 /** The metric `tolerated_pause`, against arithmetic and against injected pauses. */
 import { expect, test } from 'vitest';
 import { defineDetector } from '../../../base/detector.ts';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
-import { parseDetectorInputs } from '../../candidates/resolve.ts';
 
 /** On regular heartbeats, Pekko's own class times out after 2,187 ms with these values. */
 const SHARP_AKKA = 'akka:threshold=213,window=100,minStd=10ms,pause=1s';

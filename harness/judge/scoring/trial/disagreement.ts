@@ -2,13 +2,13 @@
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
-import type { OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
-import { replaySuspicionSpans } from '../../candidates/fresh.ts';
+import { replaySuspicionSpans } from '../../../candidates/replay/fresh.ts';
 import {
   buildOpinionTimeline,
   createLinkDetectorFactory,
   suspicionsToOpinionChanges,
-} from '../../candidates/opinions.ts';
+} from '../../../candidates/replay/opinions.ts';
+import type { OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from './pairs.ts';
 
 /**

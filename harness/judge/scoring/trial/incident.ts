@@ -15,8 +15,8 @@ import { finiteOrNull } from '../../../base/result/values.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { forwardAnnouncements, withoutHorizons } from '../../../base/upcoming-heartbeats.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
+import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../../../candidates/replay/replay.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
-import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../../candidates/replay.ts';
 import type { CountedFalsePositive } from './counted-false-positives.ts';
 
 /**

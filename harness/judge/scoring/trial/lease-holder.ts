@@ -6,10 +6,10 @@ import { getWrappedDetector } from '../../../../detectors/wrappers/built-in.ts';
 import type { LeaseHolder } from '../../../base/model/candidate.ts';
 import type { Ms, Opinion } from '../../../base/model/cluster.ts';
 import { findLastStartedSpanIndex, lowerBound, partitionPoint } from '../../../base/stats/arrays.ts';
+import { replaySuspicionSpans } from '../../../candidates/replay/fresh.ts';
+import { createLinkDetectorFactory } from '../../../candidates/replay/opinions.ts';
 import { hasOverlappingSpan, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
-import { replaySuspicionSpans } from '../../candidates/fresh.ts';
-import { createLinkDetectorFactory } from '../../candidates/opinions.ts';
 import type { ObserverPeerPair } from './pairs.ts';
 
 /** Returns the changes of an opinion that is `suspect` while the observer suspects or the holder has given up. */

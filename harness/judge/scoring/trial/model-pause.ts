@@ -3,10 +3,10 @@ import { getWrappedDetector } from '../../../../detectors/wrappers/built-in.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { type DelayQuantiles, delayAt } from '../../../base/stats/delays.ts';
+import { replaySuspicionSpans } from '../../../candidates/replay/fresh.ts';
+import { LinkDeadlines, SampledDeadlines } from '../../../candidates/replay/link-deadlines.ts';
+import { createLinkDetectorFactory } from '../../../candidates/replay/opinions.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { replaySuspicionSpans } from '../../candidates/fresh.ts';
-import { LinkDeadlines, SampledDeadlines } from '../../candidates/link-deadlines.ts';
-import { createLinkDetectorFactory } from '../../candidates/opinions.ts';
 import type { ObserverPeerPair } from './pairs.ts';
 import { limitPauseDeadline } from './tolerated-pause.ts';
 

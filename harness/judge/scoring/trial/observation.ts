@@ -23,6 +23,7 @@ import type { TruthPolicy } from '../../../base/model/scenario.ts';
 import { findLastStartedSpanIndex, lowerBound } from '../../../base/stats/arrays.ts';
 import { GOLDEN_RATIO_CONJUGATE } from '../../../base/stats/random.ts';
 import type { CrashOutcome } from '../../../base/stats/survival.ts';
+import type { FreshHeartbeats } from '../../../candidates/replay/fresh.ts';
 import {
   hasOverlappingSpan,
   intersectSpans,
@@ -32,7 +33,6 @@ import {
   type TimeSpan,
 } from '../../../trace/timeline.ts';
 import type { NodeIncarnation } from '../../../trace/trace.ts';
-import type { FreshHeartbeats } from '../../candidates/fresh.ts';
 import { measurePartitionReactionTimes, type PartitionReactionTimes } from './partition-waits.ts';
 import {
   countReadmissions,

@@ -6,11 +6,11 @@
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { getPromise, hidesHeartbeats, isRealSystem } from '../../../base/subject.ts';
+import { dropStaleHeartbeats, type FreshHeartbeats } from '../../../candidates/replay/fresh.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
 import { MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS } from '../../../trace/trial.ts';
-import { dropStaleHeartbeats, type FreshHeartbeats } from '../../candidates/fresh.ts';
 import { shouldObserverDetectCrash } from '../programs/watchers.ts';
 import {
   computeObservedTime,

@@ -1,6 +1,7 @@
 /** Finds suspicions that outlast their allowance although the peer is up and reachable. */
 import type { Ms } from '../../../base/model/cluster.ts';
 import { findLastStartedSpanIndex } from '../../../base/stats/arrays.ts';
+import type { FreshHeartbeats } from '../../../candidates/replay/fresh.ts';
 import {
   intersectSpans,
   mergeSpans,
@@ -8,7 +9,6 @@ import {
   subtractSpans,
   type TimeSpan,
 } from '../../../trace/timeline.ts';
-import type { FreshHeartbeats } from '../../candidates/fresh.ts';
 import { computeAllowanceEnd } from './allowance.ts';
 import type { PairGroundTruth } from './truth.ts';
 

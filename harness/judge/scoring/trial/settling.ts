@@ -10,8 +10,8 @@ import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { findMax, findMin, sumBy } from '../../../base/stats/arrays.ts';
 import { collectProbeTimeouts } from '../../../base/timeout-probe.ts';
 import { UNREAD } from '../../../base/upcoming-heartbeats.ts';
-import { isExternalProgram } from '../../candidates/kinds.ts';
-import { cacheDetectorProbe, type DetectorProbe } from '../../candidates/probe-cache.ts';
+import { isExternalProgram } from '../../../candidates/loading/kinds.ts';
+import { cacheDetectorProbe, type DetectorProbe } from '../../../candidates/traits/probe-cache.ts';
 
 /**
  * The run warns that the warm-up is too short if a detector's timeout then still differs from its final value

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { describeShortCrashes } from '../../../../reports/sections/short-faults.ts';
 import { defineDetector } from '../../../base/detector.ts';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
-import { parseDetectorInputs } from '../../candidates/resolve.ts';
 import { decide } from '../conclusions/decision.ts';
 import { groupScenarios } from '../totals/summary.ts';
 

@@ -7,11 +7,11 @@ import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Link, Ms } from '../../../base/model/cluster.ts';
 import { findLastStartedSpanIndex } from '../../../base/stats/arrays.ts';
 import type { CrashOutcome } from '../../../base/stats/survival.ts';
+import type { LinkDeadlines } from '../../../candidates/replay/link-deadlines.ts';
+import { findObserverPauses } from '../../../candidates/replay/opinions.ts';
+import { countsAsDetection, getDetectionCeiling } from '../../../candidates/traits/timeout.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import type { LinkDeadlines } from '../../candidates/link-deadlines.ts';
-import { findObserverPauses } from '../../candidates/opinions.ts';
-import { countsAsDetection, getDetectionCeiling } from '../../candidates/timeout.ts';
 import type { PairScore, PairScoringContext } from './observation.ts';
 
 export function completeShortCrashes(

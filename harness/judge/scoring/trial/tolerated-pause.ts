@@ -9,10 +9,10 @@ import { listLegs } from '../../../base/model/exchange.ts';
 import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { findLastStartedSpanIndex, sumBy, unique } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
+import type { FreshHeartbeats } from '../../../candidates/replay/fresh.ts';
 import { limitSilenceOfPause, type Watcher } from '../../../catalogue/systems/model/watcher.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import type { FreshHeartbeats } from '../../candidates/fresh.ts';
 import { buildImpairmentHistory, getSimulatedBaseDelay } from '../delivery/expected.ts';
 
 export const TOLERATED_PAUSE_QUANTILE = 0.01;

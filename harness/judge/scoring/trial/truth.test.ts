@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { TruthPolicy } from '../../../base/model/scenario.ts';
 import { toPlannedTrials } from '../../../base/model/trial-plan.ts';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
 import { planTestTrials } from '../../../dev/testing/scenarios.ts';
 import {
   buildTestPlannedScenario,
@@ -9,7 +10,6 @@ import {
 } from '../../../dev/testing/simulated.ts';
 import { createInMemoryTrialSource } from '../../../dev/testing/trials.ts';
 import { getGroundTruth } from '../../../trace/trial.ts';
-import { resolveCandidates } from '../../candidates/resolve.ts';
 import { estimatePlannedSampleSize } from '../checks/planned-sample.ts';
 import { scoreScenario } from '../score.ts';
 

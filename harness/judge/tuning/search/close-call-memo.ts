@@ -2,7 +2,7 @@
  * Remembers the close calls of recent replays. A search replays one state of a detector many times: with each
  * margin of a grid, under several goals, and at each distance from a cliff.
  */
-import { RECORDED_GAPS } from '../../candidates/longer-gaps.ts';
+import { RECORDED_GAPS } from '../../../candidates/replay/longer-gaps.ts';
 import { type CloseCallHeartbeat, isCloseCall, type TimeoutRule } from '../../scoring/margins/close-calls.ts';
 import type { HeartbeatRange } from '../../scoring/margins/recording.ts';
 

@@ -4,7 +4,7 @@ import type { FitConstraint } from '../../../base/fit.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import type { LongerGaps } from '../../candidates/longer-gaps.ts';
+import type { LongerGaps } from '../../../candidates/replay/longer-gaps.ts';
 import { countTuningCrashes, listVariants, type TuningRecording } from '../../scoring/margins/recording.ts';
 import {
   computeScoreMean,

@@ -3,8 +3,8 @@
  * reacts to its own timeout, such as one with a back-off. Its margin is then tried value by value.
  */
 import { setImmediate as turn } from 'node:timers/promises';
-import { isExternalProgram } from '../../candidates/kinds.ts';
-import { readDetectorGrid } from '../../candidates/param-values.ts';
+import { isExternalProgram } from '../../../candidates/loading/kinds.ts';
+import { readDetectorGrid } from '../../../candidates/loading/param-values.ts';
 import { toSingleSetting } from '../../scoring/margins/ranges.ts';
 import { type BudgetGoal, createCriteria, findViolatedFitConstraint } from './goals.ts';
 import type { MeasuredSetting } from './replayer.ts';

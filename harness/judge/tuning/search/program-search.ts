@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { DetectorDefinition } from '../../../base/detector.ts';
-import { isExternalProgram } from '../../candidates/kinds.ts';
+import { isExternalProgram } from '../../../candidates/loading/kinds.ts';
 import {
   connectDeadlines,
   DEADLINE_TOLERANCE_MS,

@@ -2,7 +2,7 @@
 
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import { importSeparateInstance } from '../../../base/util/modules.ts';
-import { loadDetector } from '../../candidates/load.ts';
+import { loadDetector } from '../../../candidates/loading/load.ts';
 import type * as closeCalls from '../../scoring/margins/close-calls.ts';
 import { type DetectorParams, ParamRanges, type SearchSubject } from '../../scoring/margins/ranges.ts';
 import type { TuningRecording } from '../../scoring/margins/recording.ts';

@@ -1,8 +1,8 @@
 /** Finds what `tune --target` can offer: the current detectors, a change of one value, and the best of each other. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Candidate } from '../../../base/model/candidate.ts';
-import { formatDetectorParamValues } from '../../../judge/candidates/param-values.ts';
-import { measureCalmTimeout } from '../../../judge/candidates/timeout.ts';
+import { formatDetectorParamValues } from '../../../candidates/loading/param-values.ts';
+import { measureCalmTimeout } from '../../../candidates/traits/timeout.ts';
 import {
   compareSettings,
   findBestSettings,

@@ -5,14 +5,14 @@ import { type DetectorDefinition, dropFamilyIfWrapped } from '../../../base/dete
 import type { Candidate } from '../../../base/model/candidate.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { toScenarioParamSyntax } from '../../../base/util/params.ts';
-import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
-import { type CandidateSpec, countConfigurations } from '../../../judge/candidates/lineups.ts';
+import { type CandidateSpec, countConfigurations } from '../../../candidates/loading/lineups.ts';
 import {
   formatDetectorParamValues,
   isIntegerParameter,
   readDetectorGrid,
   roundToThreeDigits,
-} from '../../../judge/candidates/param-values.ts';
+} from '../../../candidates/loading/param-values.ts';
+import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import type { ReplayPoolOptions } from '../../../judge/tuning/pool-options.ts';
 import { describeReplayedSubject } from '../../../judge/tuning/recording.ts';
 import type {

@@ -5,17 +5,17 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDetectorFlagProblem } from '../../../base/util/problems.ts';
 import { formatProblemList } from '../../../base/util/text.ts';
-import { formatWrittenParams, toWrittenParams } from '../../../judge/candidates/label.ts';
-import { type CandidateSpec, expandDetectorPreset } from '../../../judge/candidates/lineups.ts';
-import { loadDetector } from '../../../judge/candidates/load.ts';
-import { formatDetectorParamValues } from '../../../judge/candidates/param-values.ts';
+import { formatWrittenParams, toWrittenParams } from '../../../candidates/loading/label.ts';
+import { type CandidateSpec, expandDetectorPreset } from '../../../candidates/loading/lineups.ts';
+import { loadDetector } from '../../../candidates/loading/load.ts';
+import { formatDetectorParamValues } from '../../../candidates/loading/param-values.ts';
 import {
   type DetectorInput,
   parseDetectorInputs,
   rejectUnloadableDetectorFiles,
   resolveCandidates,
-} from '../../../judge/candidates/resolve.ts';
-import { assignBareValues } from '../../../judge/candidates/shorthands.ts';
+} from '../../../candidates/loading/resolve.ts';
+import { assignBareValues } from '../../../candidates/loading/shorthands.ts';
 import { REPLAY_RUN, rejectUnfitModel } from '../../../judge/tuning/replayed-models.ts';
 
 /** A detector argument from the command line, both parsed and as the user wrote it. */

@@ -1,8 +1,9 @@
 /** Builds the rows of the result table of `flatline tune`. */
+
+import { SYSTEM_MODEL_PREFIX } from '../../../candidates/loading/lineups.ts';
 import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import { formatSettingValue } from '../../../catalogue/systems/settings/value.ts';
-import { SYSTEM_MODEL_PREFIX } from '../../../judge/candidates/lineups.ts';
 import type { DecisionOption } from '../../../judge/tuning/decision.ts';
 import type {
   ConfigurationReplayResult,

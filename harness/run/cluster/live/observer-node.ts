@@ -5,14 +5,14 @@ import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { ObserverConfiguration } from '../../../base/model/candidate.ts';
 import { loadUserCode, runUserCode } from '../../../base/side-effects/contain.ts';
 import { importLatestModule } from '../../../base/util/modules.ts';
-import type { Pattern, PatternNode } from '../../../catalogue/patterns/define.ts';
 import {
   getPollPeriod,
   type ObserverOutput,
   type ObserverProcess,
   type RunningObserver,
-} from '../../../judge/candidates/observers/host.ts';
-import { startObserver } from '../../../judge/candidates/observers/start.ts';
+} from '../../../candidates/observers/host.ts';
+import { startObserver } from '../../../candidates/observers/start.ts';
+import type { Pattern, PatternNode } from '../../../catalogue/patterns/define.ts';
 import { createObserverPattern } from '../observer-pattern.ts';
 import type { ObserverRole } from '../observer-role.ts';
 import type { PatternNodeConfig } from './messages.ts';

@@ -4,7 +4,7 @@
  */
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
-import { isScoredByReplay } from '../../../judge/candidates/kinds.ts';
+import { isScoredByReplay } from '../../../candidates/loading/kinds.ts';
 import { JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/live-clock.ts';
 import { LiveDetectorRunner, type LoadedCandidate } from '../observer.ts';
@@ -23,7 +23,7 @@ import { createFrameSender, type FrameSender } from './transport.ts';
 export async function loadLiveDetectors({ candidates, part }: PushNodeConfig): Promise<LoadedCandidate[]> {
   // A node that only sends starts in a third of the time if it skips the import below.
   if (candidates.length === 0) return [];
-  const { loadDetector } = await import('../../../judge/candidates/load.ts');
+  const { loadDetector } = await import('../../../candidates/loading/load.ts');
   const isInTrial = (candidate: Candidate): boolean => candidate.part === part;
   return Promise.all(
     candidates.map(async (candidate) => ({

@@ -1,7 +1,7 @@
 /** Keeps the `store` of a live observer in a log of its writes, which outlives a SIGKILL of its process. */
 import { appendFileSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
-import { ObserverStore, type StoreWrite } from '../../../judge/candidates/observers/store.ts';
+import { ObserverStore, type StoreWrite } from '../../../candidates/observers/store.ts';
 
 /** Each record starts with the length of its serialized write. */
 const LENGTH_BYTES = 4;

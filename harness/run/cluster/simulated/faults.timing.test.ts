@@ -1,6 +1,7 @@
 /** Tests the exact effects of the link faults that only simulated clusters can inject. */
 import { describe, expect, test } from 'vitest';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
+import { dropStaleHeartbeats } from '../../../candidates/replay/fresh.ts';
 import {
   arithmeticMean,
   getFirstLinkHeartbeats,
@@ -10,7 +11,6 @@ import {
   type TestFaultInput,
 } from '../../../dev/testing/simulated.ts';
 import { collectDeliveryChecks } from '../../../dev/testing/trials.ts';
-import { dropStaleHeartbeats } from '../../../judge/candidates/fresh.ts';
 import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 

@@ -1,10 +1,10 @@
 /** A seed gives the same results on every machine and in every version. */
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
 import { planTestTrials } from '../../../dev/testing/scenarios.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import { createInMemoryTrialSource } from '../../../dev/testing/trials.ts';
-import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import { scoreScenario } from '../../../judge/scoring/score.ts';
 import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { ScenarioInput } from '../../scenario/schema.ts';

@@ -1,6 +1,8 @@
 /** Tests slow nodes and clock faults, which only simulated clusters have. */
 import { describe, expect, test } from 'vitest';
 import type { Ms } from '../../../base/model/cluster.ts';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
+import { buildOpinionTimeline } from '../../../candidates/replay/opinions.ts';
 import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
 import {
   getFirstLinkHeartbeats,
@@ -11,8 +13,6 @@ import {
   type TestFaultInput,
 } from '../../../dev/testing/simulated.ts';
 import { collectDeliveryChecks } from '../../../dev/testing/trials.ts';
-import { buildOpinionTimeline } from '../../../judge/candidates/opinions.ts';
-import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import { buildReplayInput } from '../../../judge/tuning/replay-input.ts';
 import { computeTraceInfo } from '../../../trace/info/info.ts';
 import { collectSentHeartbeats } from '../../../trace/sent.ts';

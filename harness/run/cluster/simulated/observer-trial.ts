@@ -7,17 +7,17 @@ import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { getStreamName } from '../../../base/stream-name.ts';
 import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
-import type { PatternNode } from '../../../catalogue/patterns/define.ts';
-import { drawTimeOfDay } from '../../../judge/candidates/drawn-context.ts';
-import { loadDetector } from '../../../judge/candidates/load.ts';
-import { DetectorRefusal } from '../../../judge/candidates/monitors/refusal.ts';
-import type { ObserverOutput, RunningObserver } from '../../../judge/candidates/observers/host.ts';
-import { ObserverStore } from '../../../judge/candidates/observers/store.ts';
+import { loadDetector } from '../../../candidates/loading/load.ts';
+import { DetectorRefusal } from '../../../candidates/monitors/refusal.ts';
+import type { ObserverOutput, RunningObserver } from '../../../candidates/observers/host.ts';
+import { ObserverStore } from '../../../candidates/observers/store.ts';
 import {
   hostTurns,
   VirtualObserver,
   type VirtualSurroundings,
-} from '../../../judge/candidates/observers/virtual-observer.ts';
+} from '../../../candidates/observers/virtual-observer.ts';
+import { drawTimeOfDay } from '../../../candidates/replay/drawn-context.ts';
+import type { PatternNode } from '../../../catalogue/patterns/define.ts';
 import { buildNodeClock, buildWallClock } from '../../../trace/clocks.ts';
 import type { RecordedTrial, TrialEnd } from '../../../trace/trace.ts';
 import { createObserverPattern } from '../observer-pattern.ts';

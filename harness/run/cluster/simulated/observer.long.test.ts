@@ -7,10 +7,10 @@ import { detectors } from '../../../../detectors/index.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import { linkName } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
+import { buildOpinionTimeline } from '../../../candidates/replay/opinions.ts';
 import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
 import { replayCandidateOpinions, simulateWithLiveDetectors } from '../../../dev/testing/simulated.ts';
-import { buildOpinionTimeline } from '../../../judge/candidates/opinions.ts';
-import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import type { OpinionChange } from '../../../trace/trace.ts';
 import type { FaultInput, ScenarioInput } from '../../scenario/schema.ts';
 

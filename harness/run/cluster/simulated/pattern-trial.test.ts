@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { resolvePatterns } from '../../../candidates/loading/patterns.ts';
 import { loadPattern } from '../../../catalogue/patterns/load.ts';
 import { planTestTrials } from '../../../dev/testing/scenarios.ts';
-import { resolvePatterns } from '../../../judge/candidates/patterns.ts';
 import { simulatePatternTrial } from './pattern-trial.ts';
 
 const undisturbed = { stopped: () => false, reached: () => undefined };

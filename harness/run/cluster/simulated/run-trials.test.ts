@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { toPlannedTrials } from '../../../base/model/trial-plan.ts';
 import { silentProgress } from '../../../base/progress.ts';
+import { resolveCandidates } from '../../../candidates/loading/resolve.ts';
 import { planTestTrials } from '../../../dev/testing/scenarios.ts';
-import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { runSimulatedTrials } from './run-trials.ts';
 import { acquireThreadPool, TASKS_PER_THREAD } from './threads.ts';

@@ -4,10 +4,10 @@ import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { Scenario } from '../../../base/model/scenario.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { withoutOwnTrials } from '../../../judge/candidates/kinds.ts';
-import { loadDetector } from '../../../judge/candidates/load.ts';
-import { withOwnTrials } from '../../../judge/candidates/observers/candidate.ts';
-import { formatDetectorParamValues } from '../../../judge/candidates/param-values.ts';
+import { withoutOwnTrials } from '../../../candidates/loading/kinds.ts';
+import { loadDetector } from '../../../candidates/loading/load.ts';
+import { formatDetectorParamValues } from '../../../candidates/loading/param-values.ts';
+import { withOwnTrials } from '../../../candidates/observers/candidate.ts';
 import {
   type DetectorParams,
   listFreeAxes,

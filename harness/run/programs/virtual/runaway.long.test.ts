@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { planRun } from '../../../app/config/select.ts';
+import { normalizeRequestedSystems } from '../../../candidates/programs/real-systems.ts';
 import { flatline, readLatestResult } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { judgeEventRule } from '../../../dev/testing/rules.ts';
-import { normalizeRequestedSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { VirtualTrialPool } from './pool.ts';
 

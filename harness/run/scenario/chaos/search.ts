@@ -7,7 +7,7 @@ import type { ChaosBounds } from '../../../base/model/rules.ts';
 import type { PlannedTrials } from '../../../base/model/trial-plan.ts';
 import { getPromise, isInVirtualTime } from '../../../base/subject.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
+import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
 import { type AdaptedScenario, resolveTrialCount } from '../adapt.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';
 import { rejectScenarioProblems } from '../parse.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { parseDetectorInputs } from '../../../candidates/loading/resolve.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
-import { parseDetectorInputs } from '../../../judge/candidates/resolve.ts';
 import { CAPABILITIES_BY_CLUSTER } from '../../cluster/capabilities.ts';
 import { loadScenario } from '../load.ts';
 import { buildScenarioFromFlags } from './build.ts';

@@ -1,9 +1,9 @@
 /** Writes the scenario that flags describe as a file that gives the same results. */
 import { resolve } from 'node:path';
 import { Document, isCollection, isMap, isScalar, visit } from 'yaml';
-import { namesModels, SYSTEM_MODEL_PREFIX } from '../../../judge/candidates/lineups.ts';
-import { splitSpec } from '../../../judge/candidates/parse.ts';
-import { isFilePath } from '../../../judge/candidates/resolve.ts';
+import { namesModels, SYSTEM_MODEL_PREFIX } from '../../../candidates/loading/lineups.ts';
+import { splitSpec } from '../../../candidates/loading/parse.ts';
+import { isFilePath } from '../../../candidates/loading/resolve.ts';
 import { SAVED_SCENARIO_FILE } from '../../../trace/run-folder.ts';
 import type { ScenarioFromFlags } from '../given.ts';
 import { formatRerunCommand } from '../identity.ts';

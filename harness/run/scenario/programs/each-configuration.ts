@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { PlannedScenario, SkippedRow } from '../../../base/model/planned-scenario.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
-import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
+import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
 import { combineScenarioChecks } from '../combine-checks.ts';
 import { InapplicableScenarioError } from '../inapplicable.ts';
 import type { ParsedScenario } from '../parse.ts';

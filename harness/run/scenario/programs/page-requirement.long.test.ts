@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { planRun } from '../../../app/config/select.ts';
 import { buildAllTrialPlans } from '../../../base/model/trial-plan.ts';
+import { normalizeRequestedSystems } from '../../../candidates/programs/real-systems.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
-import { normalizeRequestedSystems } from '../../../judge/candidates/programs/real-systems.ts';
 
 const SUBJECTS = join(import.meta.dirname, '../../../dev/testing/subjects');
 const PAGE_SCENARIOS = ['hidden', 'hidden-sending', 'page-freeze', 'offline', 'page-event-steps'];

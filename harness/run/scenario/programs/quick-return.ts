@@ -6,7 +6,7 @@
 import type { PatternConfiguration } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { FaultSpec, Scenario, ScenarioBody } from '../../../base/model/scenario.ts';
-import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
+import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
 import { withPatterns } from '../requirements.ts';
 
 type Phase = Scenario['phases'][number];

@@ -3,8 +3,8 @@
  */
 import type { ScenarioBody } from '../../../base/model/scenario.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
+import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
 import { FOLLOWER_TARGET_NAME } from '../../../catalogue/patterns/topology.ts';
-import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import type { ParsedScenario } from '../parse.ts';
 
 export function repeatForEachFollower(

@@ -1,8 +1,8 @@
 /** Gives a scenario with `adapt: [settling]` the time to judge `suspicion-ends`. */
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { Scenario } from '../../../base/model/scenario.ts';
+import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
 import { faults as builtInFaults } from '../../../catalogue/faults/index.ts';
-import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import { addTcpBackoff } from '../../../judge/scoring/programs/trust/calm.ts';
 import { listTrustSettings } from '../../../judge/scoring/programs/trust/settings.ts';
 import type { AdaptedScenario } from '../adapt.ts';

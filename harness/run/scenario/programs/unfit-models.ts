@@ -1,5 +1,5 @@
 /** Leaves out the model of a real system if it would ignore a fault that the system meets. */
-import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
+import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
 import { listRequiredCapabilities, SIMULATED_CAPABILITIES } from '../../cluster/capabilities.ts';
 import type { ParsedScenario } from '../parse.ts';
 import { listScenarioFaults } from '../plan.ts';

@@ -5,8 +5,8 @@
 import type { ScenarioChecks } from '../../../base/model/checks.ts';
 import { RUN_LIVE_ADVICE } from '../../../base/programs/side-effects.ts';
 import { type FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
 import { buildNodeProcesses, listPlaceholderNodes } from '../../../catalogue/systems/run/shared/processes.ts';
-import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import { requireMetric } from '../../../judge/scoring/totals/metrics.ts';
 import { parseNodeCommand } from '../../programs/virtual/node-command.ts';
 import { NeedsLiveRunError } from '../inapplicable.ts';

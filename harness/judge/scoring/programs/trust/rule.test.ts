@@ -4,6 +4,7 @@ import type { ClusterSystemConfiguration } from '../../../../base/model/candidat
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { FaultEvent } from '../../../../base/model/fault.ts';
 import type { TrustRule } from '../../../../base/model/rules.ts';
+import { buildOpinionTimeline } from '../../../../candidates/replay/opinions.ts';
 import { buildTestClusterSystem } from '../../../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,
@@ -14,7 +15,6 @@ import {
   buildTestNodeLife,
 } from '../../../../dev/testing/literal-trials.ts';
 import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../../trace/trace.ts';
-import { buildOpinionTimeline } from '../../../candidates/opinions.ts';
 import { judgeRule } from '../../rules/index.ts';
 import type { RuleOutcome } from '../../rules/outcome.ts';
 import { buildObserverPeerPairs } from '../../trial/pairs.ts';

@@ -2,7 +2,7 @@
 
 import type { TrustRule } from '../../../../base/model/rules.ts';
 import type { Scenario } from '../../../../base/model/scenario.ts';
-import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
+import type { ResolvedRealSystems } from '../../../../candidates/programs/real-systems.ts';
 import { FALLBACK_LIMIT_MS } from '../../trial/allowance.ts';
 
 type TrustSettings = Omit<TrustRule, 'name'>;

@@ -1,9 +1,9 @@
 /** Scores single pairs of a trial on demand, for timelines. */
 import type { Candidate } from '../../../../base/model/candidate.ts';
 import { memoizeWeak } from '../../../../base/stats/memoize.ts';
+import { measureProbation } from '../../../../candidates/traits/probation.ts';
 import type { OpinionTimeline } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
-import { measureProbation } from '../../../candidates/probation.ts';
 import { allowProbation } from '../../trial/allowance.ts';
 import { type PairScore, scoreObservation } from '../../trial/observation.ts';
 import { buildPairScoringInput, type ObserverPeerPair, type TrialPairOpinions } from '../../trial/pairs.ts';

@@ -5,14 +5,14 @@ import { getLongestInterval } from '../../../../base/model/exchange.ts';
 import { unique } from '../../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { flatlineVersion } from '../../../../base/util/host.ts';
+import { formatConfigurationLabel } from '../../../../candidates/loading/label.ts';
+import { measureProbation } from '../../../../candidates/traits/probation.ts';
 import { listAssumptions } from '../../../../catalogue/systems/model/assumptions.ts';
 import { describeScope } from '../../../../catalogue/systems/model/scope.ts';
 import { describeModelLink } from '../../../../catalogue/systems/model/tolerance.ts';
 import { getRetryDelay } from '../../../../catalogue/systems/model/watcher.ts';
 import { formatUsingDefaultsNotice } from '../../../../catalogue/systems/settings/notices.ts';
 import { formatSettingValue } from '../../../../catalogue/systems/settings/value.ts';
-import { formatConfigurationLabel } from '../../../../judge/candidates/label.ts';
-import { measureProbation } from '../../../../judge/candidates/probation.ts';
 import {
   type ComparedSetting,
   SETTINGS_COMPARISON_SCHEMA,

@@ -6,6 +6,18 @@ import { collectProbeTimeouts } from '../../../../base/timeout-probe.ts';
 import type { UnreadInputOptions } from '../../../../base/unread.ts';
 import { UNREAD } from '../../../../base/upcoming-heartbeats.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
+import { formatWrittenParams, toWrittenParams } from '../../../../candidates/loading/label.ts';
+import {
+  type CandidateSpec,
+  expandParameterGrid,
+  SYSTEM_MODEL_PREFIX,
+} from '../../../../candidates/loading/lineups.ts';
+import { loadDetector } from '../../../../candidates/loading/load.ts';
+import {
+  type DetectorInput,
+  parseDetectorInputs,
+  resolveCandidatesOrThrow,
+} from '../../../../candidates/loading/resolve.ts';
 import { withClusterSize } from '../../../../catalogue/systems/model/define.ts';
 import { MAX_WINDOW_HEARTBEATS } from '../../../../catalogue/systems/model/modelled-detector.ts';
 import { splitSizedName } from '../../../../catalogue/systems/model/sized.ts';
@@ -16,18 +28,6 @@ import {
   type Watcher,
 } from '../../../../catalogue/systems/model/watcher.ts';
 import { loadSystemWithCurrentValues } from '../../../../catalogue/systems/settings/current.ts';
-import { formatWrittenParams, toWrittenParams } from '../../../../judge/candidates/label.ts';
-import {
-  type CandidateSpec,
-  expandParameterGrid,
-  SYSTEM_MODEL_PREFIX,
-} from '../../../../judge/candidates/lineups.ts';
-import { loadDetector } from '../../../../judge/candidates/load.ts';
-import {
-  type DetectorInput,
-  parseDetectorInputs,
-  resolveCandidatesOrThrow,
-} from '../../../../judge/candidates/resolve.ts';
 
 export type LoadedModel = Awaited<ReturnType<typeof loadSystemWithCurrentValues>> & {
   readonly kind: 'model';

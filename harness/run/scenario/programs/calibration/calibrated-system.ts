@@ -4,7 +4,7 @@ import type { ConnectionSystemConfiguration } from '../../../../base/model/candi
 import type { ScenarioBody } from '../../../../base/model/scenario.ts';
 import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import { loadOncePerRun } from '../../../../base/util/loading/loading-scope.ts';
-import { withHeartbeatTimes } from '../../../../judge/candidates/programs/connection-systems.ts';
+import { withHeartbeatTimes } from '../../../../candidates/programs/connection-systems.ts';
 import type { PlanCalibrationTrial } from './trials.ts';
 
 /**

@@ -10,7 +10,7 @@ import { requireConnectionSystem } from '../../../../base/subject.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { findLoadingScope } from '../../../../base/util/loading/loading-scope.ts';
 import { CONNECTION_ROLES, getNodeRole } from '../../../../base/watching.ts';
-import { withHeartbeatTimes } from '../../../../judge/candidates/programs/connection-systems.ts';
+import { withHeartbeatTimes } from '../../../../candidates/programs/connection-systems.ts';
 import { omitProbeActivity } from '../../../../judge/scoring/programs/probes.ts';
 import type { LoggedTrial } from '../../../../trace/trace.ts';
 import type { OpeningStep } from '../../../programs/connection/opening.ts';

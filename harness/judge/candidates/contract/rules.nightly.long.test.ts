@@ -1,3 +1,0 @@
-import { defineWrappedContractTests } from '../../../dev/testing/across-tiers/wrapped-contracts.ts';
-
-defineWrappedContractTests('nightly');

@@ -1,0 +1,3 @@
+import { defineWrappedContractTests } from '../../dev/testing/across-tiers/wrapped-contracts.ts';
+
+defineWrappedContractTests('nightly');
