@@ -2,7 +2,10 @@ import { EventEmitter } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
+import { loadDetector } from '../loading/load.ts';
+import { Rehearsal } from './rehearsal.ts';
 import { ObserverStore } from './store.ts';
+import { hostTurns } from './virtual-observer.ts';
 
 const FILE = fileURLToPath(new URL('../../dev/testing/subjects/observers.js', import.meta.url));
 const CRASH = { fault: 'crash', node: 'n1', at: '10s', for: '20s', exact: true };
@@ -36,6 +39,7 @@ describe('verdicts', () => {
     ['exits', /process\.exit\(0\) was called/],
     ['rejects', /no webhook/],
     ['throws-when-old', /100,000 heartbeats.*counter overflow/],
+    ['leaks-timers', /leaks timers: over 10,000/],
   ])('an observer that %s fails its row', async (bug, error) => {
     const { rows, checks } = await score({ bug });
     expect(rows[0].error).toMatch(error);
@@ -83,6 +87,23 @@ test('an observer that takes heartbeats can ping later', async () => {
   const countFalsePositives = async (design) =>
     (await score({ design }, { faults: [pause], thresholds: {} })).rows[0].figures.falsePositives;
   expect([await countFalsePositives('registry'), await countFalsePositives('confirming')]).toEqual([1, 0]);
+});
+
+test('the timeouts of a prober that catches up on missed rounds are no leak', async () => {
+  const definition = await loadDetector({ detector: 'observers', file: FILE });
+  const params = definition.params.parse({ design: 'prober', patience: 10 });
+  const rehearsal = await hostTurns(() => {
+    const started = new Rehearsal({ definition, params, interval: 1000 }, { peers: ['n1'], seed: 0 });
+    started.silence('n1');
+    started.run(15_000_000);
+    started.silence();
+    started.run(60_000, () => started.observer.timers.size > 12_000);
+    return started;
+  });
+  expect(rehearsal.observer.timers.size).toBeGreaterThan(12_000);
+  await hostTurns(() => rehearsal.run(2_000_000));
+  expect(rehearsal.failure).toBeUndefined();
+  expect(rehearsal.isTrusted('n1')).toBe(true);
 });
 
 test('a store copies what is written and what is read', () => {

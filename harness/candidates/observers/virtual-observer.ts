@@ -13,7 +13,7 @@ import type { RecordedTrial } from '../../trace/trace.ts';
 import { installDeferredWorkStandIns, setTurn, type Turn } from '../clock/deferred-work.ts';
 import { keepStandIns } from '../clock/lease.ts';
 import { activateTimers, enterTrialTime, leaveTrialTime } from '../clock/stand-ins.ts';
-import { TimerQueue, type VirtualTimer } from '../clock/timers.ts';
+import { createTimerLeakError, TimerQueue, type VirtualTimer } from '../clock/timers.ts';
 import { MAX_PENDING_TIMERS_PER_PEER } from '../monitors/instance.ts';
 import { DetectorRefusal, refuseSharedState } from '../monitors/refusal.ts';
 import type {
@@ -32,6 +32,11 @@ const runTicksAndPromises = Reflect.get(process, '_tickCallback') as () => void;
 
 /** Half a gigabyte of timers. */
 const MAX_PENDING_TIMERS = 2_000_000;
+/**
+ * Too many timers for each peer are a leak only if they stay this long. A prober that catches up on missed rounds
+ * sets thousands of timeouts at once, and they expire. A judgement call.
+ */
+const MAX_TIMER_BURST_INTERVALS = 1000;
 
 let running: VirtualObserver | undefined;
 
@@ -85,10 +90,11 @@ export class VirtualObserver implements Turn, ObserverProcess {
   readonly #options: VirtualObserverOptions;
   #started: StartedObserver | undefined;
   #hasFailed = false;
+  /** The latest turn after which the timers were within the limit for each peer. */
+  #fewTimersAt: Ms = 0;
 
   constructor(subject: ObserverSubject, options: VirtualObserverOptions, surroundings: VirtualSurroundings) {
-    const maxPending = Math.min(MAX_PENDING_TIMERS, MAX_PENDING_TIMERS_PER_PEER * options.peers.length);
-    this.timers = new TimerQueue(0, { maxPending, firesEarly: options.earlyTimers });
+    this.timers = new TimerQueue(0, { maxPending: MAX_PENDING_TIMERS, firesEarly: options.earlyTimers });
     this.surroundings = surroundings;
     this.#subject = subject;
     this.#options = options;
@@ -218,6 +224,15 @@ export class VirtualObserver implements Turn, ObserverProcess {
       this.fail(error);
     }
     this.#leave();
+    this.#failIfTimersLeak();
+  }
+
+  #failIfTimersLeak(): void {
+    const { size, now } = this.timers;
+    const limit = MAX_PENDING_TIMERS_PER_PEER * this.#options.peers.length;
+    if (size <= limit) this.#fewTimersAt = now;
+    else if (now - this.#fewTimersAt > MAX_TIMER_BURST_INTERVALS * this.#subject.interval)
+      this.fail(createTimerLeakError(limit));
   }
 
   #enter(): void {

@@ -36,12 +36,12 @@ function registry({ timeout, bug }, { suspect, trust }) {
   };
 }
 
-function prober({ misses, bug }, { peers, interval, suspect, trust, ping }) {
+function prober({ misses, patience, bug }, { peers, interval, suspect, trust, ping }) {
   const failures = new Map();
   const probe = async (peer) => {
     if (bug === 'drops-suspects' && failures.get(peer) >= misses) return;
     try {
-      await ping(peer, { signal: AbortSignal.timeout(interval / 2) });
+      await ping(peer, { signal: AbortSignal.timeout(patience * interval) });
       if (bug !== 'no-reset' || failures.get(peer) >= misses) failures.set(peer, 0);
       trust(peer);
     } catch {
@@ -85,6 +85,7 @@ export default defineDetector({
   params: {
     timeout: '2500ms',
     misses: z.number().int().positive().default(3),
+    patience: z.number().positive().default(0.5),
     design: z.enum(Object.keys(DESIGNS)).default('registry'),
     bug: z.string().default('none'),
   },
