@@ -4,9 +4,16 @@ import { fileURLToPath } from 'node:url';
 import { formatFrame, parseStackFrames } from './stack-frames.ts';
 
 /** The layers of flatline that call a user's code. An installed package lies in `node_modules` anyway. */
-const HOST_FOLDERS = ['base', 'catalogue', 'chunks', 'judge', 'operations', 'run', '../packages'].map(
-  (name) => fileURLToPath(new URL(`../../${name}/`, import.meta.url)),
-);
+const HOST_FOLDERS = [
+  'base',
+  'candidates',
+  'catalogue',
+  'chunks',
+  'judge',
+  'operations',
+  'run',
+  '../packages',
+].map((name) => fileURLToPath(new URL(`../../${name}/`, import.meta.url)));
 
 export function isInFlatline(path: string): boolean {
   return HOST_FOLDERS.some((folder) => path.startsWith(folder));
