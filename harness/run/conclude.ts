@@ -2,9 +2,27 @@
  * Turns scores into final verdicts. Every result comes through here, whether its run was whole, stopped
  * early, merged or recovered.
  */
-import type { ScenarioResult } from '../base/result.ts';
+import type { Result, ScenarioResult } from '../base/result.ts';
+import { concludeWithTwin, type TwinOutcome } from '../judge/scoring/checks/twin.ts';
 import { redirectHints, voidDependentPasses } from '../judge/scoring/programs/prerequisites.ts';
+import { invalidateIfEdited, type WatchedSources } from './edited-files.ts';
 import { acceptKnownFailures } from './known-failures.ts';
+
+type Scores = Pick<Result, 'scenarios' | 'pooled'>;
+
+/**
+ * Lets the twins decide the open checks of their live scenarios, and then voids the scenarios whose code was
+ * edited meanwhile.
+ * @param twins by the ID of the live scenario
+ */
+export function concludeTrials(
+  { scenarios, pooled }: Scores,
+  twins: ReadonlyMap<string, TwinOutcome>,
+  sources: WatchedSources = new Map(),
+): Scores {
+  const decided = scenarios.map((scenario) => concludeWithTwin(scenario, twins.get(scenario.id)));
+  return invalidateIfEdited({ scenarios: decided, pooled }, sources);
+}
 
 /**
  * Turns failed checks into warnings if their causes are listed as known failures. A run finds the causes by

@@ -14,7 +14,7 @@ import { formatRateExact } from '../base/util/rate.ts';
 import { nounForCount } from '../base/util/text.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { createEarlyStopCheck } from '../judge/scoring/checks/early-stop.ts';
-import { concludeWithTwin } from '../judge/scoring/checks/twin.ts';
+import type { TwinOutcome } from '../judge/scoring/checks/twin.ts';
 import { requestCurvesIfNeeded } from '../judge/scoring/curves/request.ts';
 import { ScenarioScorer } from '../judge/scoring/score.ts';
 import {
@@ -31,7 +31,7 @@ import type { RecordedTrial } from '../trace/trace.ts';
 import { buildResult } from './build-result.ts';
 import { mergeShrunkFailures } from './chaos/shrunk.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
-import type { KnownCauseJudge } from './conclude.ts';
+import { concludeTrials, type KnownCauseJudge } from './conclude.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
 import { mergeFailures, repeatsShrunkFailure } from './failures/merge-failures.ts';
 import { mergeKnownCauses } from './failures/merge-known-causes.ts';
@@ -136,19 +136,15 @@ export async function mergeRuns({
       say(`merging ${scenario.planned.title}`);
       scoreCache.set(scenario.planned.id, await joinTraces(scenario, run.folder, stop));
     }
-    const { scenarios, pooled } = await scoreRun(
+    const scores = await scoreRun(
       merged.map(({ planned }) => planned),
       run.folder,
       scoreCache,
     );
     const acceptKnownCauses: KnownCauseJudge = (scenario) =>
       mergeKnownCauses(scenario, merged.find(({ planned }) => planned.id === scenario.id)?.partResults ?? []);
-    const withTwins = scenarios.map((scenario) => {
-      const { partResults = [] } = merged.find(({ planned }) => planned.id === scenario.id) ?? {};
-      const twin = partResults.find((part) => part?.twin)?.twin;
-      return concludeWithTwin(scenario, twin && { kind: 'finished', result: twin });
-    });
-    const scored = [...withTwins, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
+    const { scenarios, pooled } = concludeTrials(scores, collectTwins(merged));
+    const scored = [...scenarios, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
     const shrunk = mergeShrunkFailures(
       parts.flatMap((part) => part.result?.shrunk ?? []),
       run.folder,
@@ -179,6 +175,16 @@ export async function mergeRuns({
     rmSync(run.folder, { recursive: true, force: true });
     throw asDiskFullError(error, run.folder) ?? error;
   }
+}
+
+/** Returns the stored twins by scenario ID. The first part that has one provides it. */
+function collectTwins(merged: readonly MergedScenario[]): Map<string, TwinOutcome> {
+  const twins = new Map<string, TwinOutcome>();
+  for (const { planned, partResults } of merged) {
+    const result = partResults.find((part) => part?.twin)?.twin;
+    if (result) twins.set(planned.id, { kind: 'finished', result });
+  }
+  return twins;
 }
 
 /**

@@ -41,14 +41,14 @@ function listEntriesOfFailure({ scenarios }: Result, { level, checks }: Failure)
       .flatMap(({ row, condition, causes }) => {
         const check = scenario.checks.find((other) => other.row === row && other.condition === condition);
         if (check?.known && !check.knownCauses) return [];
-        if (check && hasStricterTwin(scenario, check)) return [];
+        if (check && hasFailingNamesake(scenario, check)) return [];
         return causes ?? (check ? listEntriesOfCheck(scenario, check) : []);
       }),
   );
 }
 
 /** The entry of a deadline that only warns would also accept the later one that fails, because they share a name. */
-function hasStricterTwin({ checks }: ScenarioResult, { name, level, known }: CheckResult): boolean {
+function hasFailingNamesake({ checks }: ScenarioResult, { name, level, known }: CheckResult): boolean {
   return level === 'warn' && !known && checks.some((other) => other.name === name && other.level === 'fail');
 }
 
