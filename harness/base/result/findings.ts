@@ -286,6 +286,21 @@ export interface IntervalSweepStep {
  */
 export type LongerRunAction = 'simulate' | 'observe' | 'record' | 'merge';
 
+/**
+ * The reason why a configuration cannot be chosen as the best, however fast and accurate it is. `on a cliff`
+ * means that a 3% change of its timeout would change its false positives several-fold.
+ */
+export type ConfigurationFlaw =
+    | 'failed a check'
+    | 'got a warning'
+    | 'scaled model'
+    | 'persistent suspicion'
+    | 'breaks on a milder network'
+    | 'links over budget'
+    | 'trials too short'
+    | 'short tolerated pause'
+    | 'on a cliff';
+
 /** Configurations that cannot be the best, with the reason that they share. */
 export interface RuledOutConfigurations {
   /**
@@ -297,15 +312,7 @@ export interface RuledOutConfigurations {
     | 'slower'
     | 'missed crashes'
     | 'not measured'
-    | 'failed a check'
-    | 'got a warning'
-    | 'scaled model'
-    | 'persistent suspicion'
-    | 'breaks on a milder network'
-    | 'links over budget'
-    | 'trials too short'
-    | 'short tolerated pause'
-    | 'on a cliff'
+    | ConfigurationFlaw
     | 'live peers suspected';
   readonly candidates: readonly string[];
 }

@@ -10,6 +10,7 @@ import { findFittedSetting, findWrittenLabel, isDefaultsRow, isRankedRow } from 
 import type { HeartbeatOrigin, Ms } from '../../../base/model/cluster.ts';
 import { getReportedOrigin, type ScenarioIdentity } from '../../../base/model/scenario-identity.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
+import type { ConfigurationFlaw } from '../../../base/result/findings.ts';
 import type { Figures, Row } from '../../../base/result/row.ts';
 import { countUntimedCrashes } from '../../../base/result/row.ts';
 import { isConnectionSweep } from '../../../base/result/subject.ts';
@@ -85,20 +86,7 @@ export interface ConfigurationSummary extends Figures {
   readonly interval?: Ms;
   /** True if the configuration ran in every scenario, and trusted live peers most of the time in each. */
   readonly isComparable: boolean;
-  /**
-   * The reason why the configuration cannot be chosen as the best, however fast and accurate it is. `on a
-   * cliff` means that a 3% change of its timeout would change its false positives several-fold.
-   */
-  readonly flaw?:
-    | 'failed a check'
-    | 'got a warning'
-    | 'scaled model'
-    | 'persistent suspicion'
-    | 'breaks on a milder network'
-    | 'links over budget'
-    | 'trials too short'
-    | 'short tolerated pause'
-    | 'on a cliff';
+  readonly flaw?: ConfigurationFlaw;
   /** True if the configuration is on the Pareto front. */
   readonly isParetoOptimal: boolean;
   /** The `rateUnit` of the configuration's group. */
