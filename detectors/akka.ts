@@ -2,6 +2,7 @@ import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
 import { inverseLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
 import { duration, positiveDuration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /** Beyond this level, Akka's probability rounds to 0, and its φ is infinite. A higher threshold acts alike. */
@@ -92,3 +93,12 @@ class AkkaPhi implements Detector {
     return Math.max(this.#params.minStd, this.#gaps.deviation);
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ minStd: beats(0.1), firstEstimate: beats(1), pause: beats(1) }),
+  standings: { title: 'Akka’s φ accrual', approach: 'learn the gap distribution', row: 13 },
+  suiteParams: {
+    300: 'threshold=8,pause=94ms,minStd=10ms,firstEstimate=100ms',
+    500: 'threshold=8,pause=294ms,minStd=10ms,firstEstimate=100ms',
+  },
+};

@@ -1,5 +1,6 @@
 import { defineDetector } from '../harness/base/detector.ts';
 import { GapQuantileState } from './shared/arrivals.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { OrderStatisticWindow } from './shared/moving-quantile.ts';
 import { gapQuantileParam, gapScaleParam, gapWindowParam } from './shared/params.ts';
 
@@ -56,3 +57,9 @@ class RankedGap extends GapQuantileState {
     return this.#gaps.countUpTo(silence) / this.#gaps.count;
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: () => ({ scale: 2 }),
+  standings: { title: 'RabbitMQ’s aten', approach: 'learn the gap distribution', row: 19 },
+  suiteParams: { 300: 'scale=2.5,theta=0.5', 500: 'scale=4.5,theta=0.5' },
+};

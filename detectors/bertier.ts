@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { ArrivalEstimator } from './shared/arrivals.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { arrivalWindowParam } from './shared/params.ts';
 
 /**
@@ -77,3 +78,18 @@ class PredictionError implements FamilyState {
     this.centre = this.#expected.of(seq + 1) + this.#beta * this.#delay;
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: () => ({ phi: 16 }),
+  standings: { title: 'Bertier', approach: 'predict the next heartbeat', row: 11 },
+  suiteParams: { 300: 'phi=385,beta=0', 500: 'phi=896,beta=0' },
+  papers: [
+    {
+      key: 'bertier2002',
+      author: 'Bertier, Marin and Marin, Olivier and Sens, Pierre',
+      title: 'Implementation and Performance Evaluation of an Adaptable Failure Detector',
+      year: 2002,
+      booktitle: 'International Conference on Dependable Systems and Networks (DSN)',
+    },
+  ],
+};

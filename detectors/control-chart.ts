@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { positiveDuration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 
 /**
  * Roberts' EWMA control chart, applied to gaps: suspect when the current gap would raise the weighted mean
@@ -129,3 +130,9 @@ class Chart implements FamilyState {
     if (this.#startUp < Number.EPSILON / 4) this.#startUp = 0;
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ minStd: beats(0.1), l: 8 }),
+  standings: { title: 'control chart', approach: 'learn the gap distribution', row: 23 },
+  suiteParams: { 300: 'l=6,lambda=0.1,minStd=10.9ms', 500: 'l=6,lambda=0.1,minStd=25.4ms' },
+};

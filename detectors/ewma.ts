@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 
 /**
  * Exponentially weighted mean and deviation of the gaps. It is similar to φ but needs no window, and adapts
@@ -84,3 +85,19 @@ class WeightedGap implements FamilyState {
     this.#variance = (1 - this.#lambda) * (this.#variance + this.#lambda * delta * delta);
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ minStd: beats(0.1) }),
+  standings: { title: 'moving average', approach: 'learn the gap distribution', row: 22 },
+  suiteParams: { 300: 'l=6,lambda=0.1,minStd=25ms', 500: 'l=6,lambda=0.1,minStd=58.3ms' },
+  papers: [
+    {
+      key: 'roberts1959',
+      author: 'Roberts, S. W.',
+      title: 'Control Chart Tests Based on Geometric Moving Averages',
+      year: 1959,
+      journal: 'Technometrics',
+      issue: '1(3)',
+    },
+  ],
+};

@@ -1,5 +1,6 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /**
@@ -44,3 +45,19 @@ class MeanGap implements FamilyState {
     this.spread = this.#gaps.count > 0 ? this.#gaps.mean : this.#interval;
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: () => ({ threshold: 1 }),
+  standings: { title: 'exponential accrual', approach: 'learn the gap distribution', row: 16 },
+  suiteParams: { 300: 'threshold=1.09', 500: 'threshold=1.95' },
+  papers: [
+    {
+      key: 'xiong2007',
+      author: 'Xiong, Naixue and Défago, Xavier',
+      title: 'ED FD: Improving the Phi Accrual Failure Detector',
+      year: 2007,
+      institution: 'Japan Advanced Institute of Science and Technology',
+      number: 'IS-RR-2007-007',
+    },
+  ],
+};

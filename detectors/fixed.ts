@@ -1,5 +1,6 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { positiveDuration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 
 /** Suspects after a fixed silence, as most systems do: the baseline for every other detector. */
 export default defineDetector({
@@ -33,3 +34,9 @@ class LastArrival implements FamilyState {
     this.centre = at;
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ timeout: beats(3) }),
+  standings: { title: 'fixed timeout', approach: 'wait a fixed time', row: 1 },
+  suiteParams: { 300: 'timeout=250ms', 500: 'timeout=450ms' },
+};

@@ -2,6 +2,7 @@ import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
 import { inverseLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
 import { duration, positiveDuration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /**
@@ -85,3 +86,12 @@ class PausedGaps implements FamilyState {
     this.spread = Math.max(this.#params.minStd, this.#gaps.deviation);
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ minStd: beats(0.1), firstEstimate: beats(1), pause: beats(1) }),
+  standings: { title: 'Hazelcast’s φ accrual', approach: 'learn the gap distribution', row: 14 },
+  suiteParams: {
+    300: 'threshold=8,pause=94ms,minStd=10ms,firstEstimate=100ms',
+    500: 'threshold=8,pause=294ms,minStd=10ms,firstEstimate=100ms',
+  },
+};

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { duration, positiveDuration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 
 /**
  * A timeout that grows after each false positive: the textbook construction of an eventually perfect
@@ -93,3 +94,19 @@ class GrowingTimeout implements Detector {
     return (now - this.#last) / this.#timeout;
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ timeout: beats(2), increment: beats(0.5) }),
+  standings: { title: 'growing timeout', approach: 'wait a fixed time', row: 4 },
+  suiteParams: { 300: 'timeout=250ms', 500: 'timeout=450ms' },
+  papers: [
+    {
+      key: 'chandra1996',
+      author: 'Chandra, Tushar Deepak and Toueg, Sam',
+      title: 'Unreliable Failure Detectors for Reliable Distributed Systems',
+      year: 1996,
+      journal: 'Journal of the ACM',
+      issue: '43(2)',
+    },
+  ],
+};

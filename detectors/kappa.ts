@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { defineDetector } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/unit-schemas.ts';
 import { ExpectedArrivalState } from './shared/arrivals.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { arrivalWindowParam } from './shared/params.ts';
 
 /**
@@ -96,3 +97,26 @@ function findThresholdCrossing(ramp: Ramp, threshold: number): number {
   const above = kappaAfter(ramp, high);
   return low + ((threshold - below) / (above - below)) * (high - low);
 }
+
+export const listing: DetectorListing = {
+  typicalParams: () => ({ threshold: 2 }),
+  standings: { title: 'κ accrual', approach: 'predict the next heartbeat', row: 9 },
+  suiteParams: { 300: 'threshold=1.5', 500: 'threshold=3.5' },
+  papers: [
+    {
+      key: 'defago2005',
+      author: 'Défago, Xavier and Urbán, Péter and Hayashibara, Naohiro and Katayama, Takuya',
+      title: 'Definition and Specification of Accrual Failure Detectors',
+      year: 2005,
+      booktitle: 'International Conference on Dependable Systems and Networks (DSN)',
+    },
+    {
+      key: 'hayashibara2004kappa',
+      author: 'Hayashibara, Naohiro and Défago, Xavier and Katayama, Takuya',
+      title: 'Flexible Failure Detection with κ-FD',
+      year: 2004,
+      institution: 'Japan Advanced Institute of Science and Technology',
+      number: 'IS-RR-2004-006',
+    },
+  ],
+};

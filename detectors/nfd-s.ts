@@ -1,6 +1,7 @@
 import { defineDetector } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/unit-schemas.ts';
 import { SendTimeState } from './shared/arrivals.ts';
+import type { DetectorListing } from './shared/listing.ts';
 
 /**
  * Chen's detector for synchronized clocks. Deadlines follow the sending schedule, so detection takes at most
@@ -29,3 +30,9 @@ export default defineDetector({
     create: (_, { interval }) => new SendTimeState(interval),
   },
 });
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ delta: beats(2) }),
+  standings: { title: 'Chen NFD-S', approach: 'predict the next heartbeat', row: 5 },
+  suiteParams: { 300: 'delta=150ms', 500: 'delta=350ms' },
+};

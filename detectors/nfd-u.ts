@@ -1,6 +1,7 @@
 import { defineDetector } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/unit-schemas.ts';
 import { SendTimeState } from './shared/arrivals.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { SAFETY_MARGIN_GRID, safetyMarginParam } from './shared/params.ts';
 
 /**
@@ -27,3 +28,9 @@ export default defineDetector({
     create: ({ delay }, { interval }) => new SendTimeState(interval + delay),
   },
 });
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ alpha: beats(2) }),
+  standings: { title: 'Chen NFD-U', approach: 'predict the next heartbeat', row: 6 },
+  suiteParams: { 300: 'alpha=150ms', 500: 'alpha=350ms' },
+};

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import type { Ms } from '../harness/base/model/cluster.ts';
 import { positiveDuration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 
 /**
  * The failure detector of the Mu consensus system, which periodically reads a counter in its peer's memory
@@ -75,3 +76,19 @@ class PullScore implements Detector {
     return this.#origin + (read + this.#score - alive) * period;
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: () => ({}),
+  standings: { title: 'Mu’s pull score', approach: 'wait a fixed time', row: 3 },
+  suiteParams: { 300: 'most=4', 500: 'most=6' },
+  papers: [
+    {
+      key: 'aguilera2020',
+      author:
+        'Aguilera, Marcos K. and Ben-David, Naama and Guerraoui, Rachid and Marathe, Virendra J. and Xygkis, Athanasios and Zablotchi, Igor',
+      title: 'Microsecond Consensus for Microsecond Applications',
+      year: 2020,
+      booktitle: 'USENIX Symposium on Operating Systems Design and Implementation (OSDI)',
+    },
+  ],
+};

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { defineDetector } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/unit-schemas.ts';
 import { GapQuantileState } from './shared/arrivals.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { createQuantileWindow } from './shared/moving-quantile.ts';
 import { gapWindowParam } from './shared/params.ts';
 
@@ -55,3 +56,19 @@ export default defineDetector({
       new GapQuantileState(createQuantileWindow(mode, p, window), interval, extra),
   },
 });
+
+export const listing: DetectorListing = {
+  typicalParams: () => ({ margin: 1 }),
+  standings: { title: 'quantile of gaps', approach: 'learn the gap distribution', row: 20 },
+  suiteParams: { 300: 'margin=1.5,p=0.9,extra=0ms', 500: 'margin=3.5,p=0.9,extra=0ms' },
+  papers: [
+    {
+      key: 'hyndman1996',
+      author: 'Hyndman, Rob J. and Fan, Yanan',
+      title: 'Sample Quantiles in Statistical Packages',
+      year: 1996,
+      journal: 'The American Statistician',
+      issue: '50(4)',
+    },
+  ],
+};

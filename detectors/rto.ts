@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 
 /**
  * TCP's retransmission timer, applied to gaps between heartbeats. It remembers only about a dozen gaps, so it
@@ -86,3 +87,26 @@ class SmoothedGap implements FamilyState {
     this.#smoothed += this.#a * (gap - this.#smoothed);
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ minTimeout: beats(2) }),
+  standings: { title: 'TCP retransmission', approach: 'learn the gap distribution', row: 21 },
+  suiteParams: { 300: 'k=4,minVar=37.5ms', 500: 'k=4,minVar=87.5ms' },
+  papers: [
+    {
+      key: 'jacobson1988',
+      author: 'Jacobson, Van',
+      title: 'Congestion Avoidance and Control',
+      year: 1988,
+      booktitle: 'ACM SIGCOMM',
+    },
+    {
+      key: 'rfc6298',
+      author: 'Paxson, Vern and Allman, Mark and Chu, Jerry and Sargent, Matt',
+      title: 'Computing TCP’s Retransmission Timer',
+      year: 2011,
+      institution: 'IETF',
+      number: 'RFC 6298',
+    },
+  ],
+};

@@ -1,5 +1,6 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { positiveDuration } from '../harness/base/util/unit-schemas.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { DecayingHistogram } from './shared/moving-quantile.ts';
 import { gapQuantileParam, gapScaleParam, gapWindowParam } from './shared/params.ts';
 
@@ -89,3 +90,18 @@ class BinnedGap implements FamilyState {
     return this.#gaps.fractionUpTo(Math.floor(silence / this.#bin + 1e-6));
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ scale: 2, bin: beats(0.01), max: beats(100) }),
+  standings: { title: 'Satzger', approach: 'learn the gap distribution', row: 18 },
+  suiteParams: { 300: 'scale=2.5,theta=0.5', 500: 'scale=4.5,theta=0.5' },
+  papers: [
+    {
+      key: 'satzger2007',
+      author: 'Satzger, Benjamin and Pietzowski, Andreas and Trumler, Wolfgang and Ungerer, Theo',
+      title: 'A New Adaptive Accrual Failure Detector for Dependable Distributed Systems',
+      year: 2007,
+      booktitle: 'ACM Symposium on Applied Computing (SAC)',
+    },
+  ],
+};

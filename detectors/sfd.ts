@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { duration, percent, positiveDuration } from '../harness/base/util/unit-schemas.ts';
 import { ArrivalEstimator } from './shared/arrivals.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { arrivalWindowParam } from './shared/params.ts';
 
 /**
@@ -142,3 +143,19 @@ export function chooseMarginDirection(measured: Quality, target: Quality): -1 | 
   if (isTooSlow === isInaccurate) return 0;
   return isInaccurate ? 1 : -1;
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ margin: beats(2), step: beats(0.2), detectWithin: beats(4) }),
+  standings: { title: 'SFD, self-tuning', approach: 'predict the next heartbeat', row: 10 },
+  suiteParams: { 300: 'detectWithin=250ms,margin=150ms', 500: 'detectWithin=450ms,margin=350ms' },
+  papers: [
+    {
+      key: 'xiong2012',
+      author:
+        'Xiong, Naixue and Vasilakos, Athanasios V. and Wu, Jie and Yang, Y. Richard and Rindos, Andy and Zhou, Yuezhi and Song, Wen-Zhan and Pan, Yi',
+      title: 'A Self-tuning Failure Detection Scheme for Cloud Computing Service',
+      year: 2012,
+      booktitle: 'IEEE International Parallel and Distributed Processing Symposium (IPDPS)',
+    },
+  ],
+};

@@ -1,5 +1,6 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { ArrivalEstimator } from './shared/arrivals.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { arrivalWindowParam, SAFETY_MARGIN_GRID, safetyMarginParam } from './shared/params.ts';
 
 /**
@@ -51,3 +52,19 @@ class LaterArrival implements FamilyState {
     this.centre = Math.max(this.#short.of(seq + 1), this.#long.of(seq + 1));
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: (beats) => ({ alpha: beats(2) }),
+  standings: { title: '2W-FD', approach: 'predict the next heartbeat', row: 8 },
+  suiteParams: { 300: 'alpha=150ms', 500: 'alpha=350ms' },
+  papers: [
+    {
+      key: 'tomsic2015',
+      author:
+        'Tomsic, Alejandro Z. and Sens, Pierre and Garcia, João and Arantes, Luciana and Sopena, Julien',
+      title: '2W-FD: A Failure Detector Algorithm with QoS',
+      year: 2015,
+      booktitle: 'IEEE International Parallel and Distributed Processing Symposium (IPDPS)',
+    },
+  ],
+};

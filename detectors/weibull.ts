@@ -1,5 +1,6 @@
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
+import type { DetectorListing } from './shared/listing.ts';
 import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 import { WeibullDistribution } from './shared/weibull.ts';
 
@@ -53,3 +54,19 @@ class WeibullGaps implements Detector {
     return this.#distribution.levelOf(silence) / Math.LN10;
   }
 }
+
+export const listing: DetectorListing = {
+  typicalParams: () => ({ threshold: 8 }),
+  standings: { title: 'Weibull accrual', approach: 'learn the gap distribution', row: 17 },
+  suiteParams: { 300: 'threshold=16', 500: 'threshold=300' },
+  papers: [
+    {
+      key: 'liu2017',
+      author: 'Liu, Jiaxi and Wu, Zhibo and Wu, Jin and Dong, Jian and Zhao, Yao and Wen, Dongxin',
+      title: 'A Weibull distribution accrual failure detector for cloud computing',
+      year: 2017,
+      journal: 'PLoS ONE',
+      issue: '12(3)',
+    },
+  ],
+};

@@ -2,7 +2,9 @@
  * The entry point for the interactive pages of the docs. It plans a scenario, simulates it and scores
  * detectors with flatline's own code, so a page shows the same numbers as `flatline run --simulate`.
  */
-import { chen, fixed, phi } from '../../detectors/index.ts';
+import chen from '../../detectors/chen.ts';
+import fixed from '../../detectors/fixed.ts';
+import phi from '../../detectors/phi.ts';
 import { type DetectorDefinition, FamilyDetector } from '../base/detector.ts';
 import type { Candidate } from '../base/model/candidate.ts';
 import type { Ms } from '../base/model/cluster.ts';

@@ -1,5 +1,6 @@
 /** Detector presets: names such as `standard` that expand to several detectors. */
 
+import { listings } from '../../../detectors/index.ts';
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
@@ -73,36 +74,11 @@ export function buildStandardDetectorPreset(interval: Ms, swept: readonly Ms[] =
  */
 function buildAllDetectorsPreset(interval: Ms): CandidateSpec[] {
   const beats = (count: number): string => toPresetParam(count * interval);
-  const once = (use: string, params: Record<string, unknown> = {}): CandidateSpec => ({
+  return Object.entries(listings).map(([use, { typicalParams }]) => ({
     use,
-    with: params,
+    with: typicalParams(beats),
     grid: {},
-  });
-  return [
-    once('fixed', { timeout: beats(3) }),
-    once('missed', { misses: 3, mode: 'slot' }),
-    once('increasing', { timeout: beats(2), increment: beats(0.5) }),
-    once('nfd-s', { delta: beats(2) }),
-    once('nfd-u', { alpha: beats(2) }),
-    once('chen', { alpha: beats(2) }),
-    once('bertier', { phi: 16 }),
-    once('rto', { minTimeout: beats(2) }),
-    once('two-window', { alpha: beats(2) }),
-    once('sfd', { margin: beats(2), step: beats(0.2), detectWithin: beats(4) }),
-    once('phi', { minStd: beats(0.1) }),
-    once('akka', { minStd: beats(0.1), firstEstimate: beats(1), pause: beats(1) }),
-    once('hazelcast', { minStd: beats(0.1), firstEstimate: beats(1), pause: beats(1) }),
-    once('cassandra', { threshold: 1, maxInterval: beats(2) }),
-    once('exponential', { threshold: 1 }),
-    once('weibull', { threshold: 8 }),
-    once('satzger', { scale: 2, bin: beats(0.01), max: beats(100) }),
-    once('aten', { scale: 2 }),
-    once('kappa', { threshold: 2 }),
-    once('quantile', { margin: 1 }),
-    once('ewma', { minStd: beats(0.1) }),
-    once('control-chart', { minStd: beats(0.1), l: 8 }),
-    once('pull-score'),
-  ];
+  }));
 }
 
 /** The prefix that selects a system's model as a detector, as in `system:akka`. */

@@ -19,6 +19,7 @@ import {
 import { expectPointReproduces } from './repeat.ts';
 import { measureStandardSuite } from './suite.ts';
 import { formatStandingsCsv, formatStandingsJson } from './text.ts';
+import { formatTitlesJson, TITLES_FILE } from './titles.ts';
 
 const text = readFileSync(join(packageRoot(), 'docs/learn/standings.json'), 'utf8');
 const data = JSON.parse(text) as Standings;
@@ -111,9 +112,13 @@ test('the standard suite has each detector at both speeds, and measures again on
   expect(await measure(all)).toEqual(all);
   const [first, ...others] = all.settings;
   expect(await measure({ ...all, settings: [{ ...first!, code: 'older' }, ...others] })).toEqual(all);
-  expect(asked).toEqual(['standard suite: 46 settings', 'standard suite: 1 settings']);
+  expect(asked).toEqual([
+    `standard suite: ${2 * Object.keys(detectors).length} settings`,
+    'standard suite: 1 settings',
+  ]);
 });
 
 test('every built-in detector has a name on the page', () => {
+  expect(readFileSync(TITLES_FILE, 'utf8')).toBe(formatTitlesJson());
   expect(Object.keys(detectors).filter((name) => !(name in STANDINGS_DETECTOR_TITLES))).toEqual([]);
 });

@@ -13,6 +13,7 @@ import { computeStandings } from './compute.ts';
 import { STANDINGS_SCHEMA_VERSION, type Standings } from './data.ts';
 import { measureStandardSuite } from './suite.ts';
 import { formatStandingsJson } from './text.ts';
+import { formatTitlesJson, TITLES_FILE } from './titles.ts';
 
 const { values } = parseArgs({
   options: {
@@ -40,6 +41,7 @@ if (!(jobs >= 1 && Number.isInteger(jobs)))
 
 // This is a long background job, so let other processes take priority.
 setPriority(10);
+writeFileSync(TITLES_FILE, formatTitlesJson());
 const previous = existsSync(out) ? (JSON.parse(readFileSync(out, 'utf8')) as Standings) : undefined;
 const started = performance.now();
 const logWithTime = (line: string): void =>

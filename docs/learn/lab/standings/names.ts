@@ -1,4 +1,5 @@
 /** Display names of the networks and detectors on the standings page. */
+import titles from './titles.json' with { type: 'json' };
 
 /**
  * The title and description of each network, keyed by the model name of `flatline trace generate --model`.
@@ -32,39 +33,8 @@ export const STANDINGS_NETWORK_LABELS: Readonly<
   },
 };
 
-/** The display names of the detectors, grouped by how the detectors work. */
-export const DETECTOR_TITLES_BY_APPROACH: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'wait a fixed time': {
-    fixed: 'fixed timeout',
-    missed: 'missed heartbeats',
-    'pull-score': 'Mu’s pull score',
-    increasing: 'growing timeout',
-  },
-  'predict the next heartbeat': {
-    'nfd-s': 'Chen NFD-S',
-    'nfd-u': 'Chen NFD-U',
-    chen: 'Chen NFD-E',
-    'two-window': '2W-FD',
-    kappa: 'κ accrual',
-    sfd: 'SFD, self-tuning',
-    bertier: 'Bertier',
-  },
-  'learn the gap distribution': {
-    phi: 'φ accrual, tuned',
-    'phi as published': 'φ accrual, as published',
-    akka: 'Akka’s φ accrual',
-    hazelcast: 'Hazelcast’s φ accrual',
-    cassandra: 'Cassandra’s φ',
-    exponential: 'exponential accrual',
-    weibull: 'Weibull accrual',
-    satzger: 'Satzger',
-    aten: 'RabbitMQ’s aten',
-    quantile: 'quantile of gaps',
-    rto: 'TCP retransmission',
-    ewma: 'moving average',
-    'control-chart': 'control chart',
-  },
-};
+/** The display names of the detectors, grouped by how the detectors work. `npm run standings` writes them. */
+export const DETECTOR_TITLES_BY_APPROACH: Readonly<Record<string, Readonly<Record<string, string>>>> = titles;
 
 export const STANDINGS_DETECTOR_TITLES: Readonly<Record<string, string>> = Object.assign(
   {},
