@@ -2,9 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { PerTrialValues } from '../../base/result/row.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
-import { perCandidateMetrics } from '../scoring/totals/metrics.ts';
+import { perCandidateMetrics, TRUTH_DEPENDENT_METRICS } from '../scoring/totals/metrics.ts';
 import { compareSides } from './compare.ts';
-import { TRUTH_DEPENDENT_METRICS } from './corrections.ts';
 import type { ComparisonSide, ComparisonSideScenario, MetricComparison } from './result.ts';
 
 /**

@@ -2,6 +2,7 @@
 import type { TrialBlockValues } from '../../base/result/row.ts';
 import { sum, sumBy } from '../../base/stats/arrays.ts';
 import { clopperPearsonBounds } from '../../base/stats/intervals.ts';
+import { perCandidateMetrics } from '../scoring/totals/metrics.ts';
 import type { RowComparisonInput, UnjudgedComparison } from './measures.ts';
 
 // The following numbers are judgement calls.
@@ -15,9 +16,21 @@ const RATE_CONFIDENCE = 0.995;
 
 export function isFarWorse({ metric, a, b }: UnjudgedComparison, subject: RowComparisonInput): boolean {
   if (a === null || b === null) return false;
-  if (metric.startsWith('detection_time')) return b > TIME_FACTOR * a && b - a > findPhaseSlack(subject);
-  if (metric === 'undetected') return b - a >= MIN_UNDETECTED_SHARE;
-  return metric === 'false_positive_rate' && hasRateMultiplied(metric, subject);
+  const kind = perCandidateMetrics.find(({ id }) => id === metric)?.metric.compare;
+  if (!kind) return false;
+  switch (kind) {
+    case 'detection times':
+      return b > TIME_FACTOR * a && b - a > findPhaseSlack(subject);
+    case 'undetected crashes':
+      return b - a >= MIN_UNDETECTED_SHARE;
+    case 'false positives':
+      return hasRateMultiplied(metric, subject);
+    case 'time in suspicion':
+    case 'elections':
+    case 'pauses':
+    case 'sizes':
+      return false;
+  }
 }
 
 function findPhaseSlack({ scenario, row, paired, crashes }: RowComparisonInput): number {

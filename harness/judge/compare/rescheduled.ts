@@ -3,7 +3,7 @@
  * verdict that the schedule alone could cause becomes `inconclusive`.
  */
 
-import { TRUTH_DEPENDENT_METRICS } from './corrections.ts';
+import { TRUTH_DEPENDENT_METRICS } from '../scoring/totals/metrics.ts';
 import { computeObservedTimePerTrial, hasDifferentSchedule } from './heartbeat-changes.ts';
 import type { UnjudgedComparison } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';

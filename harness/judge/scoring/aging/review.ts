@@ -18,6 +18,7 @@ import { dropStaleHeartbeats, splitByIncarnation } from '../../../candidates/rep
 import { createLinkDetectorFactory } from '../../../candidates/replay/opinions.ts';
 import type { IncarnationHeartbeats } from '../../../candidates/replay/replay.ts';
 import { meetsLimit } from '../checks/verdict.ts';
+import { requireMetric } from '../totals/metrics.ts';
 import { HEARTBEATS_UNTIL_SETTLED } from '../trial/settling.ts';
 import { isCandidateInTrial } from '../trial.ts';
 import { getAgeRecord, isDetectorError, OldAgeFailure, probeOldAge, requireNumbers } from './breakage.ts';
@@ -39,22 +40,6 @@ const OLD_DETECTORS = {
 };
 const SCREENED_TIMEOUTS_PER_LINK = 128;
 const SCREENED_QUANTILES = [0.05, 0.5, 0.95];
-
-/** The metrics that get worse if the timeout changes in a direction. */
-const THREATENED_METRICS: Readonly<Record<Direction, readonly string[]>> = {
-  longer: ['detection_time', 'missed', 'undetected', 'unreachable_time'],
-  shorter: [
-    'false_positives',
-    'false_positives_clean',
-    'false_positives_stall',
-    'false_positives_healthy',
-    'false_positives_partition',
-    'false_positive_rate',
-    'query_accuracy',
-    'query_accuracy_reachable',
-    'tolerated_pause',
-  ],
-};
 
 /**
  * Returns the checks, with the verdict of an old detector wherever its age breaks a limit. Throws an
@@ -103,9 +88,7 @@ function findThreat(check: CheckResult, { expectations }: ScenarioChecks): Direc
     return expectations.some(({ text, opinion }) => text === check.condition && opinion === 'suspect')
       ? 'longer'
       : undefined;
-  return (['longer', 'shorter'] as const).find((direction) =>
-    THREATENED_METRICS[direction].includes(check.metric!),
-  );
+  return requireMetric(check.metric).worseIfTimeout || undefined;
 }
 
 function isSameCheck(a: CheckResult, b: CheckResult): boolean {

@@ -21,6 +21,11 @@ import type { ThresholdEstimate } from '../checks/verdict.ts';
  */
 export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
   /**
+   * The change of a detector's timeout that can break a threshold on the metric. If age changes the timeout in
+   * that way, the threshold is judged again for an old detector. With `false`, it never is.
+   */
+  readonly worseIfTimeout: 'longer' | 'shorter' | false;
+  /**
    * Computes the metric from a candidate's evidence. An estimate without a CI, such as a count, is exact for
    * this run.
    * @param aggregate given only if the metric has `aggregates`
@@ -43,6 +48,11 @@ export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
    * compared, and the verdict is inconclusive without them.
    */
   readonly compare?: MetricComparisonKind | false;
+  /**
+   * Set if the scenario's `truth` key decides what the metric counts. `compare` then withholds its verdict if the
+   * sides differ in that key, also for the metrics whose IDs start with this one.
+   */
+  readonly dependsOnTruth?: true;
   /**
    * Measures the metric for a threshold. Defaults to `compute`, with its 95% CI scaled to the threshold's
    * confidence level.

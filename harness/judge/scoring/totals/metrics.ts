@@ -93,6 +93,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'detection time',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: 'longer',
     definition:
       'Time from a crash until the peer is permanently suspected (T_D), assuming it stays down. The time is 0 if the peer was already suspected when it crashed.',
     compute: estimateDetectionTime,
@@ -133,6 +134,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'first detection',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Time from a crash until the first observer suspects the peer.',
     compute: (evidence, aggregate) => estimateFirstOrLastDetection('first', evidence, aggregate),
     aggregates: { p50: {} },
@@ -152,6 +154,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'full detection',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Time from a crash until the last observer suspects the peer.',
     compute: (evidence, aggregate) => estimateFirstOrLastDetection('last', evidence, aggregate),
     aggregates: { p50: {} },
@@ -171,6 +174,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'already suspected',
     unit: 'share',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Share of crashes in which the peer was already falsely suspected.',
     compute: createCrashFractionEstimator('already'),
     perPhase: true,
@@ -186,6 +190,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'trusted again after a crash',
     unit: 'share',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Share of crashes after which a late heartbeat restored trust in the crashed peer.',
     compute: createCrashFractionEstimator('wavered'),
     forThreshold: createCrashFractionThresholdEstimator('wavered'),
@@ -199,6 +204,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'missed',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: 'longer',
     definition: 'Crashes in which the node restarted before it was suspected, counted once per observer.',
     compute: createCrashCountEstimator('missed'),
     perPhase: true,
@@ -214,6 +220,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'undetected',
     unit: 'count',
     better: 'neither',
+    worseIfTimeout: 'longer',
     definition: 'Crashes still undetected when the trial ended, counted once per observer.',
     compute: createCrashCountEstimator('censored'),
     compare: 'undetected crashes',
@@ -228,6 +235,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'discarded crashes',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: false,
     definition: `Crashes that are not scored because the moment of the crash is uncertain by more than ${100 * MAX_CRASH_UNCERTAINTY_FRACTION}% of the heartbeat interval.`,
     compute: estimateDiscardedCrashes,
     perPhase: true,
@@ -239,6 +247,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'unobserved crashes',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Planned crashes that did not happen, or that happened before any observer had received a heartbeat from the node.',
     compute: estimateUnobservedCrashes,
@@ -251,6 +260,8 @@ const metrics: readonly MetricDefinition[] = [
     label: 'observed time',
     unit: 'h',
     better: 'neither',
+    worseIfTimeout: false,
+    dependsOnTruth: true,
     definition:
       'Time for which live peers were monitored, summed over all links (link-hours). False positives are counted during this time.',
     compute: ({ observedTime }) => ({ value: observedTime / HOUR }),
@@ -262,6 +273,8 @@ const metrics: readonly MetricDefinition[] = [
     label: 'false positives',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: 'shorter',
+    dependsOnTruth: true,
     definition:
       'Suspicions of a live peer (S-transitions). A suspicion that the scenario’s `truth` key allows counts only if it continues for longer than `truth.allowance` after the peer is back.',
     compute: createSuspicionCountEstimator(({ falsePositives }) => sumSuspicionCounts(falsePositives)),
@@ -282,6 +295,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'other false positives',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: 'shorter',
     definition:
       'False positives caused by neither a stall nor a partition. Most follow lost or late heartbeats.',
     compute: createSuspicionCountEstimator(({ falsePositives }) => falsePositives.clean),
@@ -293,6 +307,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'false positives in stalls',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: 'shorter',
     definition: 'False positives while a fault paused or stalled the peer or the observer.',
     compute: createSuspicionCountEstimator(({ falsePositives }) => falsePositives.stall),
     perPhase: true,
@@ -303,6 +318,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'false positives at healthy observers',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: 'shorter',
     definition: 'False positives raised by observers that were not paused or stalled.',
     compute: createSuspicionCountEstimator(
       ({ falsePositives }) => sumSuspicionCounts(falsePositives) - falsePositives.byObserver,
@@ -314,6 +330,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'false positives in partitions',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: 'shorter',
     definition: 'False positives while the link was partitioned (delivered nothing).',
     compute: createSuspicionCountEstimator(({ falsePositives }) => falsePositives.partition),
     perPhase: true,
@@ -324,6 +341,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'excused suspicions',
     unit: 'count',
     better: 'neither',
+    worseIfTimeout: false,
     definition:
       'Suspicions of a live peer that the scenario’s `truth` key allows, for example during a partition. They are not false positives.',
     compute: createSuspicionCountEstimator(({ excused }) => sumSuspicionCounts(excused)),
@@ -335,6 +353,8 @@ const metrics: readonly MetricDefinition[] = [
     label: 'false-positive rate',
     unit: '1/h',
     better: 'lower',
+    worseIfTimeout: 'shorter',
+    dependsOnTruth: true,
     definition:
       'False positives per link-hour (λ_M). The confidence interval is wider if false positives come in bursts.',
     compute: estimateFalsePositiveRate,
@@ -356,6 +376,8 @@ const metrics: readonly MetricDefinition[] = [
     label: 'false-positive duration',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
+    dependsOnTruth: true,
     definition: 'Mean time for which a live peer stays suspected (T_M).',
     compute: estimateFalsePositiveDuration,
     forThreshold: estimateFalsePositiveDurationForThreshold,
@@ -372,6 +394,8 @@ const metrics: readonly MetricDefinition[] = [
     label: 'query accuracy',
     unit: 'share',
     better: 'higher',
+    worseIfTimeout: 'shorter',
+    dependsOnTruth: true,
     definition: 'Probability that a live peer is trusted at a random instant (P_A).',
     compute: estimateQueryAccuracy,
     perPhase: true,
@@ -392,6 +416,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'accuracy outside partitions',
     unit: 'share',
     better: 'higher',
+    worseIfTimeout: 'shorter',
     definition: 'Query accuracy, excluding time during which the link was partitioned.',
     compute: estimateAccuracyOutsidePartitions,
     notReplayed: TRACE_LACKS_PARTITIONS,
@@ -402,6 +427,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'partition detection',
     unit: 'ms',
     better: 'neither',
+    worseIfTimeout: 'longer',
     definition: 'Time from the start of a partition until the peer is suspected.',
     compute: ({ unreachable }, aggregate) =>
       estimateEventTimeQuantile(unreachable, 'times', aggregate, 'partitions'),
@@ -417,6 +443,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'recovery after a partition',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Time from the end of a partition until the suspected peer is trusted again.',
     compute: ({ retrust }, aggregate) => estimateEventTimeQuantile(retrust, 'times', aggregate, 'partitions'),
     aggregates: { p50: {} },
@@ -432,6 +459,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'convergence after a partition',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Time from the end of a partition until the last observer trusts its peers again.',
     compute: estimateConvergenceTime,
     aggregates: { p50: {} },
@@ -450,6 +478,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'write downtime',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Time until a real system acknowledged a write of any client again, for each fault that interrupted the writes of all clients. See also `writes_lost`.',
     compute: ({ downtimes }, aggregate) => estimateEventTimeQuantile(downtimes, 'times', aggregate, 'faults'),
@@ -467,6 +496,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'write outage of one client',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Time during which the first client could not write to a real system, for each fault that interrupted its writes. It depends on the client’s request timeout. See also `write_downtime`.',
     compute: ({ outages }, aggregate) => estimateEventTimeQuantile(outages, 'times', aggregate, 'faults'),
@@ -485,6 +515,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'write outages',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Number of faults that interrupted the writes of the first client to a real system.',
     compute: estimateWriteOutageCount,
     perPhase: true,
@@ -500,6 +531,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'lost writes',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Writes that a real system acknowledged and later lost.',
     unbounded: ONLY_TOTAL_KNOWN,
     compute: ({ cluster }) =>
@@ -518,6 +550,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'blind time',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Mean time for which a running node of a real system suspends failure detection, as some systems do after a pause.',
     unbounded: ONLY_TOTAL_KNOWN,
@@ -535,6 +568,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'healthy nodes suspected',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Suspicions of a node of a real system while no fault targeted the node, its observer or the link between them.',
     unbounded: ONLY_TOTAL_KNOWN,
@@ -550,6 +584,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'leader overlap',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Longest time for which several nodes of a cluster led at once, according to their own logs. With a store, a frozen node does not count. Needs `leads` and `stepsDown`.',
     unbounded: 'it is the longest of the run',
@@ -569,6 +604,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'needless elections',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Changes of leader, including a re-election after a step-down, that no fault of the previous leader explains: none struck it, its store or the link to its store, or took its majority away. Needs `leads`.',
     unbounded: ONLY_TOTAL_KNOWN,
@@ -585,6 +621,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'disagreement',
     unit: 'share',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Share of scored time in which two nodes disagree about whether a third is alive. A node trusts any peer that it does not monitor.',
     unbounded: ONLY_TOTAL_KNOWN,
@@ -599,6 +636,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'refuted suspicions',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Suspicions that a live node refuted before it was declared dead.',
     unbounded: ONLY_TOTAL_KNOWN,
     compute: ({ cluster }) => (cluster?.refuted === undefined ? EMPTY_ESTIMATE : { value: cluster.refuted }),
@@ -612,6 +650,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'messages per node',
     unit: '1/s',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Messages per second that each sender sends while it is up.',
     compute: ({ cluster, heartbeats }) => estimateTrafficPerNode(cluster ?? heartbeats, 'messages'),
     forThreshold: ({ cluster, heartbeats }) => computeTrafficPerNode(cluster ?? heartbeats, 'messages'),
@@ -626,6 +665,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'bytes per node',
     unit: 'B/s',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Bytes per second that each sender sends while it is up, excluding TCP and IP headers.',
     compute: ({ cluster, heartbeats }) => estimateTrafficPerNode(cluster ?? heartbeats, 'bytes'),
     forThreshold: ({ cluster, heartbeats }) => computeTrafficPerNode(cluster ?? heartbeats, 'bytes'),
@@ -640,6 +680,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'wire bytes per node',
     unit: 'B/s',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Wire bytes per second for each sender while it is up, computed from message sizes. Includes IPv4 packets in both directions, with handshakes and ACKs. Excludes the link layer and the hops through the proxy. For a detector or protocol, it also excludes retransmissions, TLS and the setup of a persistent connection.',
     compute: ({ cluster, heartbeats }) => estimateTrafficPerNode(cluster ?? heartbeats, 'wireBytes'),
@@ -654,6 +695,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'peak messages',
     unit: 'count',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Peak number of messages that the whole cluster sent within 1% of a heartbeat interval. Simulated runs only.',
     unbounded: 'a longer run has a higher peak',
@@ -670,6 +712,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'tolerated pause',
     unit: 'ms',
     better: 'higher',
+    worseIfTimeout: 'shorter',
     definition:
       'Longest pause of a healthy sender that causes no false positive: the time from the next heartbeat’s arrival to the deadline, as the p1 of the worst link.',
     compute: ({ toleratedPause }) =>
@@ -698,6 +741,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'memory per peer',
     unit: 'B',
     better: 'lower',
+    worseIfTimeout: false,
     definition: 'Memory that one detector needs per peer, with a full window.',
     compute: ({ stateBytes }) => (stateBytes === undefined ? EMPTY_ESTIMATE : { value: stateBytes }),
     compare: 'sizes',
@@ -709,6 +753,7 @@ const metrics: readonly MetricDefinition[] = [
     label: 'suspicion lateness',
     unit: 'ms',
     better: 'lower',
+    worseIfTimeout: false,
     definition:
       'Delay between the expiry of a timeout and the resulting suspicion. The host causes this delay, not the detector.',
     unbounded: 'one load spike on the host delays many suspicions',
@@ -741,6 +786,11 @@ export const thresholdMetrics = indexForThresholds(metrics);
 export const tuneTargetMetrics = indexForThresholds(
   metrics.filter(({ replayed, unit, better }) => replayed && unit !== 'count' && better !== 'neither'),
 );
+
+/** The IDs of the metrics that depend on a scenario's `truth` key. */
+export const TRUTH_DEPENDENT_METRICS: readonly string[] = metrics
+  .filter(({ dependsOnTruth }) => dependsOnTruth)
+  .map(({ id }) => id);
 
 function indexForThresholds(
   definitions: readonly MetricDefinition[],
