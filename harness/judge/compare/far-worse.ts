@@ -16,7 +16,9 @@ const RATE_CONFIDENCE = 0.995;
 
 export function isFarWorse({ metric, a, b }: UnjudgedComparison, subject: RowComparisonInput): boolean {
   if (a === null || b === null) return false;
-  const kind = perCandidateMetrics.find(({ id }) => id === metric)?.metric.compare;
+  // The metrics of a situation end with their phase, in braces.
+  const [name] = metric.split('{');
+  const kind = perCandidateMetrics.find(({ id }) => id === name)?.metric.compare;
   if (!kind) return false;
   switch (kind) {
     case 'detection times':
