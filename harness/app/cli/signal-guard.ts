@@ -5,7 +5,7 @@
 import { closeSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { getCallSites } from 'node:util';
+import { debuglog, getCallSites } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import type { Ms } from '../../base/model/cluster.ts';
 import { flatlineDependencies, packageRoot } from '../../base/util/host.ts';
@@ -49,8 +49,9 @@ export function guardSignals(hasWorkToFinish: () => boolean, exit: () => never):
     execArgv: ['--expose-internals'],
     env: {},
   });
-  // Without the thread, signals are still handled whenever the event loop turns.
-  thread.on('error', () => undefined);
+  // Without the thread, signals are still handled whenever the event loop turns. That changes no result and the
+  // user cannot repair it, so only NODE_DEBUG=flatline shows the error.
+  thread.on('error', (error) => debuglog('flatline')('the signal guard has stopped: %o', error));
   thread.on('message', () => {
     pollsInUserCode = 0;
     thread.postMessage('awake');
