@@ -99,7 +99,7 @@ function convertTextElement(
       return laidOut.glyphs.map(({ id, path }, i) => {
         const { xOffset, yOffset, xAdvance } = laidOut.positions[i]!;
         const key = `${name}-${id}`;
-        if (!outlines.has(key)) outlines.set(key, (size === 1 ? path : path.scale(size)).toSVG());
+        outlines.getOrInsertComputed(key, () => (size === 1 ? path : path.scale(size)).toSVG());
         const place = { key, x: width + size * xOffset, y: Math.round(size * yOffset) };
         width += size * xAdvance;
         return place;

@@ -13,7 +13,7 @@ export function labelNamesakesByFile(scenarios: readonly PlannedScenario[]): Pla
   for (const planned of scenarios) {
     for (const candidate of planned.candidates) {
       const key = identify(planned, candidate);
-      files.set(key, (files.get(key) ?? new Set<string | undefined>()).add(candidate.file));
+      files.getOrInsert(key, new Set<string | undefined>()).add(candidate.file);
     }
   }
   return scenarios.map((planned) => {

@@ -20,7 +20,7 @@ export function selectShard(plan: SelectedRunPlan, { index, count }: Shard): Sel
   );
   const trialsById = new Map<string, Set<number>>();
   for (const { id, trialIndex } of assignJobsToShards([...trialJobs, ...replays], count)[index - 1]!)
-    trialsById.set(id, (trialsById.get(id) ?? new Set()).add(trialIndex));
+    trialsById.getOrInsert(id, new Set()).add(trialIndex);
   return {
     ...plan,
     scenarios: scenarios.map((scenario) => ({

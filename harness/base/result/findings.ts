@@ -291,15 +291,15 @@ export type LongerRunAction = 'simulate' | 'observe' | 'record' | 'merge';
  * means that a 3% change of its timeout would change its false positives several-fold.
  */
 export type ConfigurationFlaw =
-    | 'failed a check'
-    | 'got a warning'
-    | 'scaled model'
-    | 'persistent suspicion'
-    | 'breaks on a milder network'
-    | 'links over budget'
-    | 'trials too short'
-    | 'short tolerated pause'
-    | 'on a cliff';
+  | 'failed a check'
+  | 'got a warning'
+  | 'scaled model'
+  | 'persistent suspicion'
+  | 'breaks on a milder network'
+  | 'links over budget'
+  | 'trials too short'
+  | 'short tolerated pause'
+  | 'on a cliff';
 
 /** Configurations that cannot be the best, with the reason that they share. */
 export interface RuledOutConfigurations {

@@ -58,8 +58,7 @@ function prepareOnce(
   namesClock: boolean,
 ): Promise<DetectorDefinition> {
   const byName = getPreparedByName(definition);
-  if (!byName.has(name)) byName.set(name, prepare(definition, name, namesClock));
-  return byName.get(name)!;
+  return byName.getOrInsertComputed(name, () => prepare(definition, name, namesClock));
 }
 
 /** Extends a user's definition with the trial's clock, a default name and the wrappers' parameters. */

@@ -104,9 +104,7 @@ export async function measureDetectorStateBytes(
     return (await measureDetectorMemoryInThisThread(definition, candidate, interval)).bytesPerPeer;
   const key = `${interval} ${buildOverheadCacheKey(definition, candidate)}`;
   const measurements = getMeasurements(definition);
-  const measured = measurements.get(key) ?? thread.run({ candidate, interval });
-  measurements.set(key, measured);
-  return measured;
+  return measurements.getOrInsertComputed(key, () => thread.run({ candidate, interval }));
 }
 
 /**

@@ -50,8 +50,7 @@ export class SourceReader {
   }
 
   #findOriginal({ file, line, column }: StackFrame): SourcePosition | undefined {
-    if (!this.#maps.has(file)) this.#maps.set(file, this.#loadMap(file));
-    const loaded = this.#maps.get(file);
+    const loaded = this.#maps.getOrInsertComputed(file, () => this.#loadMap(file));
     const entry = loaded?.map.findEntry(line - 1, column - 1);
     if (!loaded || !entry || !('originalSource' in entry) || entry.generatedLine !== line - 1)
       return undefined;
@@ -82,14 +81,13 @@ export class SourceReader {
 
   #splitLines(text: string | undefined): readonly string[] {
     if (text === undefined) return [];
-    if (!this.#linesByText.has(text))
-      this.#linesByText.set(text, text.replace(/^\uFEFF/, '').split(/\r\n|[\r\n]/));
-    return this.#linesByText.get(text)!;
+    return this.#linesByText.getOrInsertComputed(text, () =>
+      text.replace(/^\uFEFF/, '').split(/\r\n|[\r\n]/),
+    );
   }
 
   #readText(path: string): string | undefined {
-    if (!this.#texts.has(path)) this.#texts.set(path, readSmallFile(path));
-    return this.#texts.get(path);
+    return this.#texts.getOrInsertComputed(path, () => readSmallFile(path));
   }
 }
 

@@ -137,8 +137,7 @@ function isForeign(language: Language | undefined): boolean {
 
 function findLanguage(test: (language: Language) => boolean): Language | undefined {
   for (const name of LANGUAGES) {
-    const language = languages.get(name) ?? loadLanguage(name);
-    languages.set(name, language);
+    const language = languages.getOrInsertComputed(name, () => loadLanguage(name));
     if (test(language)) return language;
   }
   return undefined;

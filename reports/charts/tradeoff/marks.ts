@@ -108,8 +108,7 @@ export function marksToVegaLayers(scenes: readonly (readonly ChartMark[])[], fra
   for (const [index, scene] of scenes.entries()) {
     for (const mark of scene) {
       const key = JSON.stringify(mark);
-      if (!distinct.has(key)) distinct.set(key, { mark, scenes: new Set() });
-      distinct.get(key)!.scenes.add(index);
+      distinct.getOrInsertComputed(key, () => ({ mark, scenes: new Set() })).scenes.add(index);
     }
   }
   const entries = [...distinct.values()]

@@ -60,8 +60,7 @@ export class DiskFullTolerantTerminal extends Terminal {
       const stats = fstatSync(fd);
       if (!stats.isFile()) return output;
       const key = `${stats.dev} ${stats.ino}`;
-      if (!files.has(key)) files.set(key, new QueuedFileWriter(fd));
-      return files.get(key)!;
+      return files.getOrInsertComputed(key, () => new QueuedFileWriter(fd));
     };
     super({ stdout: withQueue(stdout), stderr: withQueue(stderr), env });
     this.#files = [...files.values()];

@@ -73,7 +73,7 @@ async function compileWithOptions(
     envReads: new Set(),
     exportsTypes: false,
     noteInput(path) {
-      if (!stamps.has(path)) stamps.set(path, readFileStamp(path));
+      stamps.getOrInsertComputed(path, () => readFileStamp(path));
     },
   };
   const chunk = await generateChunk(compilation)

@@ -325,7 +325,7 @@ export class RowBuilder {
 
   #buildDeliveredRow(event: EventOfKind<'delivered'>): EventDraft {
     const key = `${event.node} ${event.connection}`;
-    if (!this.#unreadSince.has(key)) this.#unreadSince.set(key, event.at);
+    this.#unreadSince.getOrInsert(key, event.at);
     const waiting = this.#listUnderWay(event, 'data');
     const isArrived = ({ number }: { readonly number: number }): boolean =>
       event.connection === undefined ? number === event.message : number <= event.message;
@@ -381,9 +381,8 @@ export class RowBuilder {
     const isUnseen = channel === 'FIN' && this.#closedSockets.has(`${event.peer} ${event.connection}`);
     row.arrow = { peer: event.peer, arrival: isUnseen ? 'not-shown' : 'lost' };
     const key = getChannel(event.node, event, channel);
-    const waiting = this.#underWay.get(key) ?? [];
+    const waiting = this.#underWay.getOrInsert(key, []);
     waiting.push({ number, name, row });
-    this.#underWay.set(key, waiting);
     return row;
   }
 

@@ -75,9 +75,9 @@ export class MarginCurveMeasurer {
       const tally = new CurveTally();
       if (plan.kind === 'none' || !hasHeartbeatsOf(trial.plan, plan.rows[0]!)) return tally.parts;
       const { maxHeartbeats } = plan;
-      if (!samples.has(maxHeartbeats))
-        samples.set(maxHeartbeats, sampleTrial(trial, pairs, scope, this.#request, maxHeartbeats));
-      const { ranges, links } = samples.get(maxHeartbeats)!;
+      const { ranges, links } = samples.getOrInsertComputed(maxHeartbeats, () =>
+        sampleTrial(trial, pairs, scope, this.#request, maxHeartbeats),
+      );
       for (const { observed, linkGroup } of links) {
         for (const { from, until, block } of observed) {
           const time = Math.round(1000 * (until - from));

@@ -38,7 +38,7 @@ export class StepFindings {
     for (const failure of accepted) this.#accepted.set(JSON.stringify(failure), failure);
     for (const step of failing) {
       const key = identifyStepCause(step);
-      if (!this.#failing.has(key)) this.#failing.set(key, step);
+      this.#failing.getOrInsert(key, step);
     }
     if (failing.length > 0) this.#newlyFailing ??= plan;
     // A new failure says more than the warnings that may follow from it.

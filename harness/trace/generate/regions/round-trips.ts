@@ -22,8 +22,7 @@ export class RoundTripTable {
    * Adds a round-trip time. If a pair is added several times, in either direction, the longest time is kept.
    */
   add(from: string, to: string, time: Ms): void {
-    for (const name of [from, to])
-      if (!this.names.has(normalizeRegionName(name))) this.names.set(normalizeRegionName(name), name);
+    for (const name of [from, to]) this.names.getOrInsert(normalizeRegionName(name), name);
     this.#times.set(pairKey(from, to), Math.max(time, this.between(from, to) ?? 0));
   }
 

@@ -49,9 +49,7 @@ export class HeartbeatFinder {
   }
 
   #getActivity(node: NodeId, peer: NodeId): LinkActivity {
-    if (!this.#activities.has(node)) this.#activities.set(node, new Map());
-    const byPeer = this.#activities.get(node)!;
-    if (!byPeer.has(peer)) byPeer.set(peer, { sentAt: -Infinity, heardAt: -Infinity, beats: 0 });
-    return byPeer.get(peer)!;
+    const byPeer = this.#activities.getOrInsert(node, new Map());
+    return byPeer.getOrInsertComputed(peer, () => ({ sentAt: -Infinity, heardAt: -Infinity, beats: 0 }));
   }
 }

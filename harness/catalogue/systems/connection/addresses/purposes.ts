@@ -59,7 +59,7 @@ function watchUndici(getScope: () => object | undefined): void {
     const { request } = message as { request: UndiciRequest };
     const purpose = classifyRequest(request.upgrade, request.path);
     if (!scope || purpose === 'http') return;
-    waitingByScope.set(scope, (waitingByScope.get(scope) ?? new Map()).set(request, purpose));
+    waitingByScope.getOrInsert(scope, new Map()).set(request, purpose);
   });
   for (const name of ['undici:client:sendHeaders', 'undici:request:error']) {
     subscribe(name, (message) => {

@@ -80,8 +80,7 @@ export class LogOpinionTracker {
   #hearOfStranger(observer: number, peer: string, state: LoggedState): void {
     this.stranger ??= peer;
     if (state === 'suspect') this.#earlyTrust.get(peer)?.delete(observer);
-    else if (this.#run.idOf)
-      this.#earlyTrust.set(peer, (this.#earlyTrust.get(peer) ?? new Set<number>()).add(observer));
+    else if (this.#run.idOf) this.#earlyTrust.getOrInsert(peer, new Set<number>()).add(observer);
   }
 
   /**

@@ -89,7 +89,7 @@ function defineGlobalOfPage(name: string, descriptor: PropertyDescriptor): void 
     Reflect.set(globalThis, name, descriptor.value);
     return;
   }
-  if (!replaced.has(name)) replaced.set(name, original);
+  replaced.getOrInsert(name, original);
   defineProperty(globalThis, name, descriptor);
 }
 
