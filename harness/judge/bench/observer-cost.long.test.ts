@@ -46,6 +46,18 @@ test('a timer is charged about what it takes in Node.js', async () => {
   expect(charged / real).toBeLessThan(1.5);
 });
 
+test('a reading of the clock is charged as the fraction that it is in Node.js', async () => {
+  const keep = (value) =>
+    measureMemory(
+      define(`observer(_, { peers }) {
+        const now = performance.now();
+        const kept = peers.map(() => new Map(Array.from({ length: 100 }, (_, i) => [i, ${value}])));
+        return { heartbeat: () => kept };
+      }`),
+    );
+  expect((await keep('Number(String(now + i))')) - (await keep('i'))).toBeGreaterThan(100 * 12);
+});
+
 test('`bench` points out a lookup that grows with the peers, and only that', async () => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, {

@@ -13,6 +13,8 @@ import { VirtualObserver } from '../../candidates/observers/virtual-observer.ts'
 const LOSS_PERIOD = 100;
 /** The host allows timers in proportion to its own peers, which stand for no real ones. */
 const HOST_PEERS = listRehearsedPeers(200);
+/** A real clock shows fractions, which V8 stores on the heap. Whole numbers would cost nothing. */
+const START_MS: Ms = 0.125;
 
 const ignore = (): void => undefined;
 
@@ -47,7 +49,7 @@ export class ObserverLoad {
       { peers: HOST_PEERS, store: new ObserverStore(), timeOfDay: 0 },
       { think: ignore, sendPing: ignore, random: () => 0.5, fail },
     );
-    this.#host.start(0);
+    this.#host.start(START_MS);
   }
 
   /** The longest delay among the pending timers, such as the period of a sweep. */
@@ -60,7 +62,7 @@ export class ObserverLoad {
     const host = this.#host;
     for (let done = 0; done < intervals; done++) {
       const seq = this.#seq++;
-      const end = (seq + 1) * this.#interval;
+      const end = START_MS + (seq + 1) * this.#interval;
       if (this.#hear) this.#send(this.#peers.length, (peer) => this.#beat(peer, seq), runTurn);
       while (host.timers.now < end && !this.#failure) {
         const replies = this.#replies;
@@ -102,7 +104,10 @@ export class ObserverLoad {
     const reports = { interval, suspect: ignore, trust: ignore };
     if (!definition.observer) {
       const monitors = peers.map(() => definition.monitor!(params, reports));
-      this.#hear = (peer, seq) => monitors[peer]!.heartbeat(seq * interval, seq, seq * interval);
+      this.#hear = (peer, seq) => {
+        const at = START_MS + seq * interval;
+        monitors[peer]!.heartbeat(at, seq, at);
+      };
       return;
     }
     const ping: ObserverContext['ping'] = () => new Promise((resolve) => this.#replies.push(resolve));
