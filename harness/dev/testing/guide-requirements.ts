@@ -438,7 +438,8 @@ const EXEMPT_RECIPES = [
   ['docs/run.md', '--simulate --fit'],
   ['docs/timeout.md', 'tune db1.fltrace -d fixed'],
   // The walkthrough runs this gate live.
-  ['README.md', '--observe 20s'],
+  ['README.md', 'undetected <= 0'],
+  ['docs/getting-started.md', 'undetected <= 0'],
   // `outage` measures a running cluster in real time.
   ['docs/outage.md', '--max 10s'],
 ] as const;
