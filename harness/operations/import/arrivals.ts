@@ -23,7 +23,7 @@ const arrivals: ImportFormat = {
   async read(job) {
     const { log, options, probes, unused } = job;
     const unit = options.unit ?? (TCPDUMP.test(log.head[0] ?? '') ? 's' : 'ms');
-    const calendar = detectCalendar(job);
+    const calendar = createParserIfDated(job);
     const parseTime = calendar ? createDateParser(calendar) : createNumberParser(job, unit);
     unused.describeFix = () => 'keep only the heartbeat lines, for example with grep';
     probes.labels.describeFix = () =>
@@ -59,7 +59,7 @@ export default arrivals;
 type TimeParser = (line: string, fields: LineFieldParser) => number;
 
 /** Returns undefined if the first line starts with a bare number, or has no date. */
-function detectCalendar({ log: { head }, timeZone }: ImportJob): LogTimestampParser | undefined {
+function createParserIfDated({ log: { head }, timeZone }: ImportJob): LogTimestampParser | undefined {
   const [first = ''] = head;
   if (/^\s*\d+(?:[.,]\d+)?(?:[\s,;]|$)/.test(first)) return undefined;
   const clock = new LogTimestampParser(timeZone);

@@ -163,13 +163,13 @@ const UNIT_WORDS: Readonly<Record<TimeUnit, string>> = {
 };
 const ANY_UNIT_WORD = Object.values(UNIT_WORDS).join('|');
 /** Words for one phase of a request, or for one statistic of several requests. */
-const PARTIAL_WORDS =
+const PHASE_OR_STATISTIC_WORDS =
   'min|max|best|worst|p\\d\\d+|dns|lookup|namelookup|connect|appconnect|tcp|tls|ssl|handshake|ttfb|first_byte|starttransfer|pretransfer|transfer|redirect|download|upload|wait|queue|processing';
 const NEUTRAL_WORDS =
   'time|total|avg|average|mean|median|last|response|reply|request|probe|check|http|icmp|in';
 
 const LATENCY = anyWord(LATENCY_WORDS);
-const PARTIAL = anyWord(PARTIAL_WORDS);
+const PHASE_OR_STATISTIC = anyWord(PHASE_OR_STATISTIC_WORDS);
 /** Matches the names of durations, times and counts that are no latency. */
 const OTHER_QUANTITY = anyWord(
   'jitter|[ms]dev|std|stddev|stdev|interval|period|every|timeout|limit|threshold|expected|count|loss|lost|seq|id|no|status|code|ok|up|success|uptime|downtime|outage|age|since|offset|drift|gap|ttl|cpu|gc|sent|send|start|end|arrived|arrival|received|recv|timestamp|ts|epoch|at',
@@ -208,7 +208,7 @@ export function isOtherQuantityName(name: string): boolean {
 
 /** Returns whether a name such as `tls_ms` or `min_rtt` stands for a phase or an extreme of the latency. */
 export function isPartialLatencyName(name: string): boolean {
-  return PARTIAL.test(toPlainName(name));
+  return PHASE_OR_STATISTIC.test(toPlainName(name));
 }
 
 export function findUnitInName(name: string): TimeUnit | undefined {

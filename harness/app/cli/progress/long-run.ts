@@ -28,7 +28,7 @@ export function describeLongRun(
 }
 
 function adviseQuickerRun(scenarios: readonly PlannedScenario[], args: readonly string[]): string[] {
-  // A live gate is live on purpose, and its twin is that simulation.
+  // Do not suggest `--simulate` for a live run with thresholds: flatline already simulates it afterwards.
   if (scenarios.some(({ planTwin, checks }) => planTwin && checks.thresholds.length > 0)) return [];
   const patterns = scenarios.flatMap(({ candidates }) => candidates.flatMap(({ pattern }) => pattern ?? []));
   const connections = patterns.filter((pattern) => pattern.kind === 'connection');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { FAILOVER_SYSTEM_NAMES } from '../../../dev/failovers/products.ts';
 import { systems } from '../index.ts';
 import { parseSystemSpec } from './parse-spec.ts';
-import { describeModelVersions, describeScope, findEvidence } from './scope.ts';
+import { describeModelCoverage, describeModelVersions, findEvidence } from './scope.ts';
 
 test('every built-in model names its watcher', () => {
   expect(Object.keys(systems).filter((name) => !systems[name].crash?.watcher)).toEqual([]);
@@ -15,13 +15,15 @@ test('only the measured systems claim the real product', () => {
 });
 
 test('a custom system claims no evidence', () => {
-  expect(describeScope('etcd', { ...systems['etcd'], version: '', writtenPath: './etcd.ts' })).toBe(
+  expect(describeModelCoverage('etcd', { ...systems['etcd'], version: '', writtenPath: './etcd.ts' })).toBe(
     'The leader is watched by its followers.',
   );
 });
 
 test('a built-in model names its version', () => {
-  expect(describeScope('orleans', systems['orleans'])).toContain('The model follows dotnet/orleans v10.4.2.');
+  expect(describeModelCoverage('orleans', systems['orleans'])).toContain(
+    'The model follows dotnet/orleans v10.4.2.',
+  );
   expect(describeModelVersions(['fixed:timeout=3s', 'system:orleans:10.2:ProbeTimeout=3s'])).toEqual([
     'The model orleans:10.2 follows dotnet/orleans v10.2.2.',
   ]);

@@ -22,7 +22,10 @@ export function describeModelVersion(version: string): string | undefined {
 }
 
 /** Returns undefined for a custom system that names neither a watcher nor a version. */
-export function describeScope(name: string, { crash, writtenPath, version }: System): string | undefined {
+export function describeModelCoverage(
+  name: string,
+  { crash, writtenPath, version }: System,
+): string | undefined {
   const builtIn = writtenPath === undefined ? systems[splitSizedName(name)?.base ?? name] : undefined;
   const direction =
     crash?.watcher &&

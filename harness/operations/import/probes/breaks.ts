@@ -49,7 +49,7 @@ export function surveyRows(probes: ProbeColumns, interval: Ms, log: LogDescripti
     const length = time[row]! - time[row - 1]!;
     const hasRestart = incarnation[row] !== incarnation[row - 1];
     const wentOn = !hasRestart && 1000 * interval * countSkipped(row) > length / 2;
-    // A program that numbers its own requests was running, although it wrote no line for them.
+    // The logger's sequence numbers advanced during this gap, so it was running and the gap is no break.
     if (wentOn && log.numbering === 'logger') return [];
     const hasSkipped = !hasRestart && countSkipped(row) > MIN_LONG_GAP_INTERVALS;
     const hasFailed = hasSkipped || (everAnswers && (latency[row - 1] === LOST || latency[row] === LOST));

@@ -37,7 +37,7 @@ export function requireRisingTimes({ time }: ProbeColumns, { file }: ConversionJ
  * @returns a warning, if the rows may be of several links that always agree
  */
 export function requireOneSchedule(probes: ProbeColumns, job: ConversionJob): string | undefined {
-  if (areStatusChanges(probes)) {
+  if (listsOnlyStatusChanges(probes)) {
     const problem = 'the rows look like status changes, not periodic checks';
     if (job.ignoreUnread) return problem;
     throw new FlatlineError('unread-input', problem, {
@@ -62,7 +62,7 @@ const MIN_STATUS_FLIP_FRACTION = 0.7;
 /** In such a list, the longest gap is over this many times the shortest. A judgement call. */
 const MIN_IRREGULAR_GAP_RATIO = 5;
 
-function areStatusChanges(probes: ProbeColumns): boolean {
+function listsOnlyStatusChanges(probes: ProbeColumns): boolean {
   const { time, latency } = probes;
   const flips = findProbes(
     probes,

@@ -82,7 +82,7 @@ function areRegular(groups: readonly Float64Array[]): boolean {
   const steps = groups.map(listSteps);
   const regular = sumBy(steps, (ofGroup) => {
     const usual = lowerMedian(ofGroup);
-    // The median is always on its own schedule, so it is no evidence.
+    // Subtract one: the median step always matches `usual`, even in a group without any schedule.
     return Math.max(
       0,
       ofGroup.filter((step) => Math.abs(step - usual) <= SCHEDULE_TOLERANCE * usual).length - 1,

@@ -8,7 +8,7 @@ import { flatlineVersion } from '../../../../base/util/host.ts';
 import { formatConfigurationLabel } from '../../../../candidates/loading/label.ts';
 import { measureProbation } from '../../../../candidates/traits/probation.ts';
 import { listAssumptions } from '../../../../catalogue/systems/model/assumptions.ts';
-import { describeScope } from '../../../../catalogue/systems/model/scope.ts';
+import { describeModelCoverage } from '../../../../catalogue/systems/model/scope.ts';
 import { describeModelLink } from '../../../../catalogue/systems/model/tolerance.ts';
 import { getRetryDelay } from '../../../../catalogue/systems/model/watcher.ts';
 import { formatUsingDefaultsNotice } from '../../../../catalogue/systems/settings/notices.ts';
@@ -89,7 +89,7 @@ function describeModel(model: LoadedModel, conditions: SettingConditions): Unnam
       fix: `run flatline tune --system ${name} alone`,
     });
   const link = describeModelLink(system, today);
-  const scope = describeScope(name, system);
+  const scope = describeModelCoverage(name, system);
   const rule = findRoundTripRule(system, today, conditions.roundTrip);
   // The notes on a file include the system's warning.
   const warnings = settingsFile
