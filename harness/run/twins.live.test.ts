@@ -57,9 +57,14 @@ test('a monitor passes by its twin, every format says so, and compare fails a ti
     ['pass', true],
     ['pass', true],
   ]);
-  expect(stdout).toMatch(/simulated twin.*detection_time p\(99\) < 3s/s);
-  for (const file of ['summary.md', 'junit.xml', 'report.html'])
-    expect(readFileSync(join(cwd, 'out/latest', file), 'utf8'), file).toContain('simulated twin');
+  expect(stdout).toMatch(/Proven by the simulation.*detection_time p\(99\) < 3s/s);
+  const credits = {
+    'summary.md': 'by the simulation',
+    'junit.xml': 'simulation: ',
+    'report.html': 'by the simulation',
+  };
+  for (const [file, credit] of Object.entries(credits))
+    expect(readFileSync(join(cwd, 'out/latest', file), 'utf8'), file).toContain(credit);
   expect(readdirSync(join(cwd, 'out/latest'))).not.toContain('twin');
 
   writeMonitor(2200);

@@ -38,11 +38,12 @@ export async function simulateTwins(
   for (const live of request.scenarios) {
     if (!live.planTwin || live.trials[0] !== 0 || stop.aborted) continue;
     const simulation = simulateTwin(live, request, join(folder, 'twin'), readClock);
-    const line = `simulating the twin of ${live.title}`;
+    const line = `simulating ${live.title} too`;
     if (progress.working) progress.working(line, simulation);
     else progress.log(line);
     const twin = await simulation;
-    if (twin.kind === 'unfinished' && !stop.aborted) progress.log(`${live.title} has no twin: ${twin.why}`);
+    if (twin.kind === 'unfinished' && !stop.aborted)
+      progress.log(`the simulation of ${live.title} did not finish: ${twin.why}`);
     twins.set(live.id, twin);
   }
   return twins;

@@ -41,7 +41,7 @@ function warnOfMissingTwins(
   const names = scenarios.filter(({ lacksOldTwin }) => lacksOldTwin).map(({ name }) => name);
   if (names.length === 0 || isAccepted) return [];
   const remedy = saveCommand === undefined ? 'Repeat its run' : `Save it again with ${saveCommand}`;
-  const text = `${formatTruncatedList(names)}: the old side has no simulated twin, so only large changes show. ${remedy}`;
+  const text = `${formatTruncatedList(names)}: the old live run was not also simulated, so only large changes show. ${remedy}`;
   return [{ kind: 'list', items: [{ text, tone: 'warning' }] }];
 }
 

@@ -32,7 +32,7 @@ export function benchCommand(terminal: Terminal) {
     )
     .option(
       '--peers <number>',
-      'number of peers when measuring memory, and the most for an observer',
+      'number of peers when measuring memory. An observer is measured at several sizes, up to this one',
       wholeNumberParser(1),
       10_000,
     )

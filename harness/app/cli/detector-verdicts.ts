@@ -39,14 +39,16 @@ function formatShortening({ sentence, shortened }: RuleVerdict): string[] {
   const used = shortened.heartbeats.toLocaleString('en-US');
   const planned = shortened.plannedHeartbeats.toLocaleString('en-US');
   return [
-    `  ! shortened to ${used} of ${planned} heartbeats, since each deadline costs a search or a request, for the rule: ${sentence}`,
+    `  ! checked with only ${used} of ${planned} heartbeats, because this detector is slow to query: ${sentence}`,
   ];
 }
 
 function formatMisfits(rules: readonly RuleVerdict[]): string[] {
   const lines = rules.flatMap(({ sentence, unfitIntervals }) => {
     const intervals = unfitIntervals?.map((interval) => formatDurationSpaced(interval)).join(' or ');
-    return intervals === undefined ? [] : `  ! not with a heartbeat every ${intervals}: ${sentence}`;
+    return intervals === undefined
+      ? []
+      : `  ! does not hold with a heartbeat every ${intervals}: ${sentence}`;
   });
   return lines.length === 0
     ? []

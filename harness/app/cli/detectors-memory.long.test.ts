@@ -58,7 +58,7 @@ export default defineDetector({ level: { threshold: () => 3000, create() {
 } } });`,
   });
   const { exitCode, stdout } = await flatline(['detectors', 'check', './mine.mjs'], { cwd });
-  expect(stdout).toMatch(/! shortened to [\d,]+ of 1,000,000 heartbeats.*stays accurate/);
+  expect(stdout).toMatch(/! checked with only [\d,]+ of 1,000,000 heartbeats.*stays accurate/);
   expect([exitCode, stdout.includes('did not level off')]).toEqual([exit, exit === 1]);
 });
 

@@ -46,7 +46,7 @@ function checkCommand(terminal: Terminal) {
     )
     .option(
       '--interval <time>',
-      'your heartbeat interval (default: 1s, but a timeout fails only if it fits neither 10ms, 1s nor 30s)',
+      'your heartbeat interval. Without it, a timeout passes if it suits an interval of 10ms, 1s or 30s (default: 1s)',
       parseCheckInterval,
     )
     .option(

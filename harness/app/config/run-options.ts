@@ -206,7 +206,7 @@ export const runOptionDefinitions = {
   observe: {
     flag: [
       '--observe <time>',
-      'total time to observe each scenario, such as 10m, including crashes but not the warm-up; flatline runs whole trials until this time is filled',
+      'total time to observe each scenario, such as 10m, including crashes but not the warm-up. flatline runs whole trials until this time is filled',
     ],
     code: lengthSchema,
     project: observedTimeSchema
@@ -233,7 +233,7 @@ export const runOptionDefinitions = {
   knownFailures: {
     flag: [
       '--known-failures <names>',
-      'comma-separated failures that are known, each as the cause that a failure prints, scenario/check/end, scenario/check, a scenario or a rule. They only warn, so the run fails only on new failures. Can be repeated',
+      'comma-separated failures to accept. They only warn, so the run fails only on new failures. Name each by its printed cause, by scenario/check/end or scenario/check, or by a scenario or a rule. Can be repeated',
     ],
     ...forCodeAndProject(
       z.array(nonEmptyString),

@@ -78,7 +78,7 @@ function buildChecksTable(result: Result, checks: readonly ReportedCheck[]): Tab
       measured ? formatValue(measured.limit, measured) : '',
     ),
     defineNumberColumn(hasTwin ? 'measured live' : 'measured', buildOwnValueCell),
-    defineNumberColumn('simulated twin', buildTwinValueCell),
+    defineNumberColumn('simulation', buildTwinValueCell),
     defineTextColumn('decided by', describeDecider),
     defineTextColumn('timeline', ({ check, scenario }) => {
       const link = findMomentLink(result, scenario, check);
@@ -126,7 +126,7 @@ function buildValueCell(measured: Measured | undefined, sample: string): TableCe
 
 function describeDecider({ check, scenario }: ReportedCheck): string {
   if (check.verdict === 'inconclusive' || check.verdict === 'invalid') return '–';
-  if (check.isSimulated) return 'simulated twin';
+  if (check.isSimulated) return 'simulation';
   if (check.measured?.isCalculated) return 'calculation';
   if (scenario.cluster === 'recorded') return 'replay';
   return scenario.cluster === 'simulated' || scenario.virtualTime ? 'simulation' : 'live run';

@@ -77,7 +77,7 @@ describeInChromium((openPage) => {
     const decided = concludeWithTwin(live, { kind: 'finished', result: withCheck('pass', 2400) });
     const { page } = await openPage(await htmlOf(withFindings({ ...result, scenarios: [decided] })));
     expect(await readChecks(page)).toEqual([
-      ['detection_time p(50) < 3s', 'pass', '3 s', '2.1 s', '2.4 s', 'simulated twin'],
+      ['detection_time p(50) < 3s', 'pass', '3 s', '2.1 s', '2.4 s', 'simulation'],
     ]);
     expect((await page.locator('main').innerText()).match(/passed/g)).toHaveLength(1);
   });

@@ -119,7 +119,7 @@ async function renderTimeline(
 }
 
 function nameTrial({ scenario, timeline, isTwin }: SelectedTimeline): string {
-  if (isTwin) return `trial ${timeline.trial} of the simulated twin`;
+  if (isTwin) return `trial ${timeline.trial} of the simulation`;
   const isSimulated = scenario.cluster === 'simulated' || scenario.virtualTime;
   const origin = isSimulated ? 'simulated' : 'live';
   return scenario.trialCount.completed > 1 ? `${origin} trial ${timeline.trial}` : `the ${origin} trial`;

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../node_modules/flatline/scenarios/schema.json
-description: A live gate through Toxiproxy, in which one sender crashes. Its simulated twin proves what so short a run cannot.
+description: A live gate through Toxiproxy, in which one sender crashes. A simulation decides the thresholds for which it is too short.
 heartbeat: { interval: 1s }
 detectors: [../../my-detector.ts]
 warmup: 10s

@@ -64,7 +64,7 @@ test('an unfinished twin leaves the check open, with its reason', () => {
   });
   expect([checks[0].verdict, checks[0].why, twin]).toEqual([
     'inconclusive',
-    'a figure. Its twin did not finish: too slow',
+    'a figure. The simulation did not finish: too slow',
     undefined,
   ]);
 });

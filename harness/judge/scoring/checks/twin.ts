@@ -18,7 +18,7 @@ export function concludeWithTwin(live: ScenarioResult, twin: TwinOutcome | undef
   if (twin.kind === 'unfinished')
     return {
       ...live,
-      checks: live.checks.map((check) => explainIfOpen(check, `Its twin did not finish: ${twin.why}`)),
+      checks: live.checks.map((check) => explainIfOpen(check, `The simulation did not finish: ${twin.why}`)),
     };
   const decide = (check: CheckResult): CheckResult => {
     const simulated = findTwinCheck(twin.result, check);
@@ -45,10 +45,10 @@ function decideCheck(live: ScenarioResult, check: CheckResult, simulated: CheckR
     return adoptVerdict(check, simulated);
   if (check.verdict === 'pass' || !isEstimate) return check;
   if (simulated.verdict !== 'pass')
-    return explainIfOpen(check, `Its twin cannot decide it either: ${simulated.why}`);
+    return explainIfOpen(check, `The simulation cannot decide it either: ${simulated.why}`);
   const objection = findObjection(live, check, simulated);
   return objection
-    ? explainIfOpen(check, `Its twin passes, but ${objection}`)
+    ? explainIfOpen(check, `The simulation passes, but ${objection}`)
     : adoptVerdict(check, simulated);
 }
 

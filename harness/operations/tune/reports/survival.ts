@@ -73,10 +73,10 @@ export function buildSurvivalBlocks(result: SettingsComparison): ReportBlock[] {
   );
   const link = network ? `a round trip of ${formatDurationSpaced(network.roundTrip)}` : 'no delay';
   const tcp = settings.some(({ outage, uncalculated }) => outage.stream && uncalculated !== 'retries')
-    ? ' Over TCP, an outage of up to twice as long may pass.'
+    ? ' Over TCP, luckier timing can survive an outage of up to twice that length.'
     : '';
   const bursts = settings.some(({ falsePositives }) => falsePositives.length > 0)
-    ? ' Bursts and pauses cause far more false positives than this independent loss.'
+    ? ' The rates assume independent losses. Bursts and pauses cause far more false positives.'
     : '';
   const chart: ReportBlock = {
     kind: 'chart',
@@ -92,7 +92,7 @@ export function buildSurvivalBlocks(result: SettingsComparison): ReportBlock[] {
       ? markAsDetails([createTextBlock('The best value of a row is bold.', 'aside')])
       : []),
     createTextBlock(
-      `Each fault comes alone, at the worst moment, on a link with ${link}.${tcp}${bursts}`,
+      `The figures assume one fault at a time, at the worst moment, on a link with ${link}.${tcp}${bursts}`,
       'aside',
     ),
     ...caveats,
@@ -278,7 +278,9 @@ function describeDeadline({ expiresWithoutFault, tie, nearTie, losses = 0 }: Com
   const lost = nearTie !== undefined && nearTie > 0 ? losses : losses + 1;
   const heartbeat = lost === 0 ? 'the next heartbeat' : `the heartbeat after ${pluralize(lost, 'lost one')}`;
   if (nearTie === undefined)
-    return [`expires just as ${heartbeat} is due. Jitter decides; the table counts that as too late.`];
+    return [
+      `expires just as ${heartbeat} is due. Jitter decides which comes first. The table assumes that the timeout does.`,
+    ];
   const time = formatDurationSpaced(Math.abs(nearTie));
   return [
     `expires only ${time} ${nearTie > 0 ? 'after' : 'before'} ${heartbeat} is due, so a little jitter changes the result.`,
