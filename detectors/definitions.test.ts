@@ -96,11 +96,16 @@ const GRID_RANGES: Record<string, Record<string, unknown[]>> = {
   'pull-score': { most: [4, 17] },
 };
 
-test.each(Object.keys(detectors))('the grid of %s covers its range with valid values', (name) => {
+test.each(Object.entries(GRID_RANGES))('the grid of %s covers its range', (name, expected) => {
+  const axes = Object.entries(detectors[name]!.grid(context)) as [string, unknown[]][];
+  const ranges = axes.map(([param, values]) => [param, [values[0], values.at(-1)]]);
+  expect(Object.fromEntries(ranges)).toEqual(expected);
+});
+
+test.each(Object.keys(detectors))('the grid of %s has valid values', (name) => {
   const { grid, params } = detectors[name]!;
   const axes = Object.entries(grid(context)) as [string, unknown[]][];
-  const ranges = axes.map(([param, values]) => [param, [values[0], values.at(-1)]]);
-  expect(Object.fromEntries(ranges)).toEqual(GRID_RANGES[name]);
+  expect(axes).not.toEqual([]);
   const settings = axes.flatMap(([param, values]) => values.map((value) => ({ [param]: value })));
   expect(
     settings.filter((setting) => !params.safeParse(toScenarioParamSyntax(params, setting)).success),
