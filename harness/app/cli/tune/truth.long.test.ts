@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../../base/result.ts';
+import type { Result } from '../../../base/result.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import type { CurveResult } from '../../../judge/tuning/result.ts';
@@ -36,7 +36,7 @@ phases:
       cwd,
     });
     expect(ran.exitCode, ran.stderr).toBe(0);
-    const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as RunResult;
+    const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as Result;
     const { figures } = result.scenarios[0]!.rows[0]!;
     const { stdout } = await flatline(
       ['tune', 'latest', '-d', `${DETECTOR}|5s`, '--from', DETECTOR, '--json'],
@@ -70,7 +70,7 @@ faults:
 `,
   });
   await flatline(['run', './warm.yaml', '-d', 'fixed:2.5s', '--simulate'], { cwd });
-  const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as RunResult;
+  const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as Result;
   const { figures } = result.scenarios[0]!.rows[0]!;
   const tune = async (target) => {
     const flags = ['--from', 'fixed:2.5s', '-d', 'fixed:2.5s', '--target', target, '--json'];
