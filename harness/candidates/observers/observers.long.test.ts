@@ -132,6 +132,31 @@ test.each([
   expect(exitCode).toBe(rules.length > 0 ? 1 : 0);
 });
 
+test('`detectors check` fails a shared timer also in an observer that it can replay', async () => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'shared.mjs': `import { defineDetector } from 'flatline';
+      export default defineDetector({ observer(_, { suspect, trust }) {
+        let timer;
+        return { heartbeat(peer) { clearTimeout(timer); timer = setTimeout(suspect, 2500, peer); trust(peer); } };
+      } });`,
+  });
+  const args = [
+    'detectors',
+    'check',
+    './shared.mjs',
+    '--interval',
+    '1s',
+    '--json',
+    '--allow-unbounded-memory',
+  ];
+  const { exitCode, stdout } = await flatline(args, { cwd });
+  expect(JSON.parse(stdout)[0].clauses.filter((clause) => clause.broken)).toMatchObject([
+    { sentence: expect.stringContaining('suspects a silent peer within') },
+  ]);
+  expect(exitCode).toBe(1);
+});
+
 test('a user’s protocol resumes from a pause as an observer does, with its timers first', async () => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, {

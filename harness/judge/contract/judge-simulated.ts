@@ -1,7 +1,6 @@
 /** Judges a monitor or an observer for `flatline detectors check`: by replay where that is exact, and by simulation. */
 
-import type { DetectorDefinition } from '../../base/detector.ts';
-import { DEFAULT_CHECK_INTERVAL_MS } from '../../base/detector.ts';
+import { DEFAULT_CHECK_INTERVAL_MS, type DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { messageWithSourceLocation } from '../../base/util/error-place.ts';
@@ -50,8 +49,15 @@ export async function judgeTimerOwner(
     return [...simulated, { sentence: RULES_OF_DEADLINES, notJudged: `the detector ${replayed}` }];
   }
   if (replayed.some(({ broken, notJudged }) => broken ?? notJudged)) return replayed;
-  const simulated = await hostTurns(() => judge.judgeAll(interval, (rule) => rule.needsSimulation));
-  return [...replayed, ...simulated.filter(({ broken }) => broken)];
+  // A replay has one peer, so it cannot show how the peers of an observer affect each other.
+  const isWanted = (rule: SimulatedRule): boolean =>
+    rule.needsSimulation || definition.observer !== undefined;
+  const simulated = await hostTurns(() => judge.judgeAll(interval, isWanted));
+  return keepLastOfEachRule([...replayed, ...simulated.filter(({ broken }) => broken)]);
+}
+
+function keepLastOfEachRule(verdicts: readonly RuleVerdict[]): RuleVerdict[] {
+  return [...new Map(verdicts.map((verdict) => [verdict.sentence, verdict])).values()];
 }
 
 /** Returns the verdicts, or what the detector does that no replay can follow. */
@@ -93,7 +99,7 @@ class SimulatedJudge {
           : { sentence: rule.sentence, notJudged: 'another rule is broken' },
     );
     // One error breaks the same rule in every rehearsal.
-    return [...new Map([...basic, ...further].map((verdict) => [verdict.sentence, verdict])).values()];
+    return keepLastOfEachRule([...basic, ...further]);
   }
 
   #judge({ sentence, check }: SimulatedRule, subject: SimulatedSubject): RuleVerdict {
