@@ -71,3 +71,11 @@ test('a built-in detector that was named without values shows them', () => {
   const [table] = buildRankedTables(groupScenarios([{ ...scenario, rows }])[0]);
   expect(table.rows[0].cells[0]).toEqual({ text: 'fixed', detail: '-d fixed:timeout=1s' });
 });
+
+test('with an undetected crash, the longest detection time is only a lower bound', () => {
+  const [scenario] = buildRun({ fixed }).scenarios;
+  const [row] = scenario.rows;
+  const rows = [{ ...row, figures: { ...row.figures, unnoticed: 1 } }];
+  const [table] = buildRankedTables(groupScenarios([{ ...scenario, rows }])[0]);
+  expect(table.rows[0].cells[2].text).toBe('> 4.00 s');
+});

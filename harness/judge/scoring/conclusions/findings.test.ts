@@ -118,7 +118,7 @@ test.each<[string, Seen[], string[]]>([
     'nodes that were back before anybody could notice',
     [{ times: [null, null, 100] }, { times: [null, null] }],
     [
-      'Nodes restarted 5.00 s after a crash, before fixed 1s or fixed 2s could detect it. Use a shorter timeout, or keep the nodes down longer: raise or remove the crash’s "for" in the scenario.',
+      'Nodes restarted 5.00 s after a crash, before fixed 1s or fixed 2s had detected it. Use a shorter timeout, or keep the nodes down longer: raise or remove the crash’s "for" in the scenario.',
     ],
   ],
   [
