@@ -24,7 +24,7 @@ const MAX_SILENCE_TICKS: Ticks = 2 ** 31 * TICKS_PER_MS;
 const UNREACHED_PROBES_MS: readonly Ms[] = [2 ** 12, 2 ** 22, MAX_SILENCE_TICKS / TICKS_PER_MS];
 
 /**
- * The number of interpolations after which a search only bisects. The smooth levels in level-search.test.ts
+ * The number of interpolations after which a search only bisects. The smooth levels in level-search.long.test.ts
  * rarely need more than five.
  */
 const MAX_INTERPOLATIONS = 8;

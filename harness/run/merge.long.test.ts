@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { NON_REPRODUCIBLE_KEYS, pickReproducibleFields } from '../base/result/reproducible.ts';
 import { packageRoot } from '../base/util/host.ts';
-import { skipOverheadMeasurement } from '../dev/testing/overhead.ts';
 import {
   createTestFolder,
   planProjectScenarios,
@@ -18,8 +17,6 @@ import { ScenarioTraceReader, scenarioTracePath } from '../trace/run-traces.ts';
 import { TraceWriter } from '../trace/write.ts';
 import { mergeRuns } from './merge.ts';
 import type { RunOutcome } from './request.ts';
-
-skipOverheadMeasurement();
 
 const detector = `
 import { defineDetector, z } from '${join(packageRoot(), 'harness', 'index.ts')}';

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../base/result.ts';
-import { skipOverheadMeasurement } from '../dev/testing/overhead.ts';
 import {
   createTestFolder,
   selectProjectScenariosAndTraces,
@@ -20,8 +19,6 @@ import { parseTargets } from '../judge/tuning/targets.ts';
 import { resolveCurrentConfigurations } from '../operations/tune/judge/in-use.ts';
 import { parseDetectorArguments } from '../operations/tune/judge/named-detectors.ts';
 import { recommendConfigurationForTargets } from '../operations/tune/judge/recommend.ts';
-
-skipOverheadMeasurement();
 
 const INDEX = new URL('../index.ts', import.meta.url).href;
 

@@ -7,9 +7,6 @@ import {
   expectSameCountsOfDetectors,
   explain,
 } from '../../dev/testing/explained-runs.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
-
-skipOverheadMeasurement();
 
 const FLAGS = ['--reporter', 'terminal,json'];
 

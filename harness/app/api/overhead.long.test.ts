@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import { keepOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { defineDetector, run } from '../../index.ts';
+
+keepOverheadMeasurement();
 
 const scenario = { name: 'quiet', duration: '10s' } as const;
 const withCode = (code: string) => expect.objectContaining({ code }) as Error;

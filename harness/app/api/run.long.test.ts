@@ -7,9 +7,12 @@ import { defineDetector } from '../../base/detector.ts';
 import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
+import { keepOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { compare, defineFault, defineReporter, defineScenario, faults, run, tune } from '../../index.ts';
 import { groupScenarios } from '../../judge/scoring/totals/summary.ts';
+
+keepOverheadMeasurement();
 
 /** A detector whose timeout is `factor` times the longest gap so far. */
 const maxGap = defineDetector({

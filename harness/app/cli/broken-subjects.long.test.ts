@@ -12,10 +12,7 @@ import {
   selectSubject,
 } from '../../dev/testing/broken-subjects.ts';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { buildBuggySubjectSpec, createStrictProject } from '../../dev/testing/subjects/project.ts';
-
-skipOverheadMeasurement();
 
 describe.each(SUBJECT_KINDS)('a %s', (kind) => {
   defineBrokenSubjectTests(kind, 'long');

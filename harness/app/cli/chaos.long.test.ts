@@ -7,9 +7,6 @@ import {
   PATTERNS,
   search,
 } from '../../dev/testing/chaos-searches.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
-
-skipOverheadMeasurement();
 
 const DETECTOR = new URL('../../base/detector.ts', import.meta.url);
 

@@ -2,11 +2,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { defineDetector, run } from '../../index.ts';
-
-skipOverheadMeasurement();
 
 async function runIn(cwd, args) {
   const output = await flatline(['run', ...args, '-o', 'out', '--reporter', 'terminal,json'], { cwd });

@@ -4,10 +4,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { flatline, JSON_REPORTER_ONLY_FLAGS } from '../../dev/testing/cli.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
-
-skipOverheadMeasurement();
 
 async function init(flags, files = {}) {
   const cwd = createTestFolder();

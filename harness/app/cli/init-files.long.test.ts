@@ -5,11 +5,8 @@ import { parse } from 'yaml';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { runWorkflowStep, type WorkflowStep } from '../../dev/testing/github.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { findSuite } from '../../run/scenario/find.ts';
-
-skipOverheadMeasurement();
 
 interface Workflow {
   readonly jobs: Readonly<Record<string, { readonly steps: readonly WorkflowStep[] }>>;

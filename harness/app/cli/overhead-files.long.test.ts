@@ -6,7 +6,10 @@ import { describe, expect, test } from 'vitest';
 import type { MeasuredOverhead } from '../../base/measured.ts';
 import { pickReproducibleFields } from '../../base/result/reproducible.ts';
 import { flatline, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { keepOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+
+keepOverheadMeasurement();
 
 const FIXED = ['-d', 'fixed:timeout=500ms'];
 

@@ -1,7 +1,10 @@
 /** Checks that the error message for a file fits on a screen, however many errors the file has. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
+import { keepOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder, SMALL_TEST_SCENARIO, writeTestFiles } from '../../dev/testing/projects.ts';
+
+keepOverheadMeasurement();
 
 const many = <T>(count: number, create: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => create(i));

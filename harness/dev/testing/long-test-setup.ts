@@ -2,6 +2,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { ChildReserve } from '../../run/programs/virtual/child-reserve.ts';
+import { skipOverheadMeasurement } from './overhead.ts';
 
 // Other test files keep the other cores busy, so a run gets one job unless it asks for more.
 os.availableParallelism = (): number => 1;
@@ -11,3 +12,5 @@ syncBuiltinESMExports();
 // environment, and Vitest changes this variable for each file.
 ChildReserve.hold();
 delete process.env['VITEST_WORKER_ID'];
+
+skipOverheadMeasurement();

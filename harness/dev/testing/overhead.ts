@@ -1,13 +1,12 @@
-import { afterAll, beforeAll, vi } from 'vitest';
+/** Measuring the CPU time and memory of a detector takes up to a second, so the runs of long tests skip it. */
+import { vi } from 'vitest';
 import { DetectorMeter } from '../../judge/bench/overhead.ts';
 
-/**
- * Leaves the CPU time and memory of detectors unmeasured in the runs of the calling test file. Measuring takes
- * about a second for each configuration of a detector file, and `overhead-files.long.test.ts` covers it.
- */
 export function skipOverheadMeasurement(): void {
-  beforeAll(() => {
-    vi.spyOn(DetectorMeter.prototype, 'costOf').mockResolvedValue({ notMeasured: 'the test skips it' });
-  });
-  afterAll(() => vi.mocked(DetectorMeter.prototype.costOf).mockRestore());
+  vi.spyOn(DetectorMeter.prototype, 'costOf').mockResolvedValue({ notMeasured: 'the test skips it' });
+}
+
+/** Lets the runs of the calling long test file measure their detectors. */
+export function keepOverheadMeasurement(): void {
+  vi.mocked(DetectorMeter.prototype.costOf).mockRestore();
 }

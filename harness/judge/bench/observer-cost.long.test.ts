@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
 import { loadDetector } from '../../candidates/loading/load.ts';
 import { flatline, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
+import { keepOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { measureBytesPerInstance, measureDetectorStateBytes } from './memory.ts';
+
+keepOverheadMeasurement();
 
 const define = (body) =>
   `import { defineDetector } from 'flatline';\nexport default defineDetector({ ${body} });`;

@@ -5,9 +5,12 @@ import type { Candidate } from '../../base/model/candidate.ts';
 import { loadDetector } from '../../candidates/loading/load.ts';
 import { resolveCandidateByName } from '../../candidates/loading/resolve.ts';
 import { buildTestClusterSystem, buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
+import { keepOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { measureDetectorStateBytes } from './memory.ts';
 import { type MeasurementTimeLimits, measureDetectorOverhead } from './overhead.ts';
+
+keepOverheadMeasurement();
 
 const INTERVAL = 100;
 

@@ -3,12 +3,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { extractGuideExampleFiles } from '../../dev/testing/guides.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { buildBuggySubjectSpec } from '../../dev/testing/subjects/project.ts';
 import { run } from '../../index.ts';
-
-skipOverheadMeasurement();
 
 const STALE = extractGuideExampleFiles('docs/debug.md')['feed.mjs'];
 const FIXED = STALE.replace('clearInterval(pings);', 'clearInterval(pings);\nclearTimeout(deadline);');

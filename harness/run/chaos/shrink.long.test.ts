@@ -4,13 +4,10 @@ import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { splitShellArguments } from '../../dev/testing/guides.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import buggyDetector from '../../dev/testing/subjects/detector.ts';
 import { buildBuggySubjectSpec } from '../../dev/testing/subjects/project.ts';
 import { run } from '../../index.ts';
-
-skipOverheadMeasurement();
 
 const GRUDGE = buildBuggySubjectSpec('detector', 'grudge-after-partition');
 const FLAGS = ['--simulate', '--out', 'out'];

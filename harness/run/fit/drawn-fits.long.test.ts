@@ -1,8 +1,5 @@
 import { expect, test } from 'vitest';
 import { endsWithProvenWinner, fitAndRunTenTimesAsLong } from '../../dev/testing/drawn-fits.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
-
-skipOverheadMeasurement();
 
 test('a fit whose grid has a multiple of the interval ends with a proven tie', async () => {
   const args = '--nodes 5 --fault loss:2% latency:40ms --budget 1/h --fit -d chen fixed';

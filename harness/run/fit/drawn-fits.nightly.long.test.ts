@@ -5,9 +5,6 @@ import {
   fitAndRunTenTimesAsLong,
   MODULE_KIND_NAMES,
 } from '../../dev/testing/drawn-fits.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
-
-skipOverheadMeasurement();
 
 // The seeds are fixed, because a correct fit leaves a few draws in a hundred undecided.
 const listSeeds = (count) => Array.from({ length: count }, (_, i) => 1 + i);

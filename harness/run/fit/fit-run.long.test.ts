@@ -2,10 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { planRun } from '../../app/config/select.ts';
 import { defineDetector } from '../../base/detector.ts';
 import { parseDetectorInputs } from '../../candidates/loading/resolve.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { fitScenarios } from './fit-run.ts';
-
-skipOverheadMeasurement();
 
 const crashes = { name: 'crashes', for: '10s', faults: [{ fault: 'crash', node: 'senders' }] };
 const withFault = (name, fault) => ({

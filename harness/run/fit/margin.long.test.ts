@@ -4,11 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { splitShellArguments } from '../../dev/testing/guides.ts';
-import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
-
-skipOverheadMeasurement();
 
 function buildScenario(senders, faults = [], more = {}) {
   return {

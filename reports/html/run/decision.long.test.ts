@@ -6,8 +6,11 @@ import type { Result } from '../../../harness/base/result.ts';
 import { Rng } from '../../../harness/base/stats/random.ts';
 import { describeInChromium } from '../../../harness/dev/testing/browser.ts';
 import { htmlOf, withFindings } from '../../../harness/dev/testing/html-results.ts';
+import { keepOverheadMeasurement } from '../../../harness/dev/testing/overhead.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../../harness/dev/testing/results.ts';
 import { buildTimeoutRun, type ObservedConfiguration } from '../../../harness/dev/testing/timeout-run.ts';
+
+keepOverheadMeasurement();
 
 const DRAWS = Number(process.env['LAW_DRAWS'] ?? 40);
 const BUDGETS = [100, 10, 1, 0.1];

@@ -8,7 +8,10 @@ import { formatDurationSpaced } from '../../../harness/base/util/format-time.ts'
 import { describeInChromium } from '../../../harness/dev/testing/browser.ts';
 import { flatline } from '../../../harness/dev/testing/cli.ts';
 import { htmlOf, withFindings } from '../../../harness/dev/testing/html-results.ts';
+import { keepOverheadMeasurement } from '../../../harness/dev/testing/overhead.ts';
 import { concludeWithTwin } from '../../../harness/judge/scoring/checks/twin.ts';
+
+keepOverheadMeasurement();
 
 const GATE = `
 heartbeat: { interval: 500ms }

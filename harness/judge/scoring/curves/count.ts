@@ -1,7 +1,7 @@
 /**
  * Scores one replay for all margins of a trade-off curve at once. A margin is the value that lengthens the
  * timeout. The scoring follows `scoring/trial/observation.ts`, except that a paused observer detects at its
- * deadline. `curves.test.ts` checks it against plain runs.
+ * deadline. `curves.long.test.ts` checks it against plain runs.
  */
 import type { Ms } from '../../../base/model/cluster.ts';
 import { partitionPoint } from '../../../base/stats/arrays.ts';

@@ -1,6 +1,6 @@
 /**
  * Scores one setting on the close calls of a replay. It follows `scoring/trial/observation.ts`, to which
- * `run/fit/record.test.ts` holds it.
+ * `run/fit/record.long.test.ts` holds it.
  */
 
 import type { FitRate } from '../../../base/fit.ts';

@@ -8,10 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { formatRunHeadline } from '../../../../reports/findings/index.ts';
 import { patterns } from '../../../catalogue/patterns/index.ts';
 import { flatline, readLatestResult } from '../../../dev/testing/cli.ts';
-import { skipOverheadMeasurement } from '../../../dev/testing/overhead.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
-
-skipOverheadMeasurement();
 
 const api = JSON.stringify(new URL('../../../index.ts', import.meta.url).href);
 

@@ -8,10 +8,13 @@ import type { MeasuredOverhead } from '../../../../harness/base/measured.ts';
 import type { Result } from '../../../../harness/base/result.ts';
 import { describeInChromium } from '../../../../harness/dev/testing/browser.ts';
 import { flatline, readLatestResult } from '../../../../harness/dev/testing/cli.ts';
+import { keepOverheadMeasurement } from '../../../../harness/dev/testing/overhead.ts';
 import { renderReportFiles } from '../../../../harness/dev/testing/reports.ts';
 import { countClusterLinks } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { buildRunReport } from '../../../sections/run.ts';
 import { formatByteRate, formatMessageRate, formatRoundedNumber } from '../../../wording/quantities.ts';
+
+keepOverheadMeasurement();
 
 const LOSSY = `topology: { shape: star, senders: 4 }
 phases:
