@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { importLogText, listArrivedHeartbeatRows, listLostHeartbeatRows } from '../../../dev/testing/logs.ts';
+import { isWindowsPingLog } from './windows.ts';
 
 const ENGLISH = [
   'Pinging 10.0.0.1 with 32 bytes of data:',
@@ -88,4 +89,9 @@ test('says so if the log lacks lines, or has more than one ping', async () => {
     code: 'invalid-file',
     where: 'x.log:12',
   });
+});
+
+test('a first line of megabytes, such as that of a JSON file, is rejected in linear time', () => {
+  // A search from each digit to the end of the line would take hours.
+  expect(isWindowsPingLog([JSON.stringify(Array.from({ length: 500_000 }, (_, i) => 1e9 + i))])).toBe(false);
 });

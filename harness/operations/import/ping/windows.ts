@@ -20,7 +20,7 @@ import type { PingLogLine, PingRun, PingRunCollector } from './runs.ts';
 const REPLY = new RegExp(String.raw`[=<]\s?(${LEADING_MINUTES}\d+(?:\.\d+)?\s?\D{0,8})\sTTL=\d+`);
 const REPLY_V6 = /[:：]\s\S+\s?[=<]\s?(\d+\s?\D{1,4})$/;
 /** Matches the headings `Pinging 10.0.0.1 with 32 bytes of data:` and `Ping statistics for 10.0.0.1:`. */
-const HEADING = /\d.*[:：]\s*$/;
+const HEADING = /^\D*\d.*[:：]\s*$/;
 /** Tells the opening heading, which states the size of a packet, from the heading of the statistics. */
 const PACKET_SIZE = /(?<![\w.:])\d+ ?\p{L}/u;
 /** Matches a name with its address, as in `db1 [10.0.0.1]`, or an address alone. */
