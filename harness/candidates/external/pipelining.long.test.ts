@@ -195,20 +195,24 @@ export default defineDetector({
     return readLatestResult(cwd).scenarios[0];
   }
 
-  test.each([
-    ['loss:5% latency:50ms,jitter=30ms', ''],
-    ['loss:5% pause:node=observer,for=2s,every=5m', ':pauseGuard=1s,maxTimeout=1500ms'],
-    ['loss:5% clock-drift:node=observer,ppm=900', ''],
-  ])('score alike under %s', async (faults, wrappers) => {
-    const detectors = ['./module.mjs', './deadline', './level'].map((file) => file + wrappers).join(' ');
-    const { rows } = await simulate(createProject(), `--fault ${faults} -d ${detectors} --simulate 1h`);
-    const [expected, ...programs] = rows.map(({ metrics }) =>
-      ['false_positives', 'detection_time_mean', 'detection_time_p99', 'tolerated_pause'].map(
-        (id) => metrics[id].value,
-      ),
-    );
-    expect(expected[0]).toBeGreaterThan(10);
-    expect(programs).toEqual([1, 2].map(() => expected.map((value) => expect.closeTo(value, 2))));
+  // The probes of a program take longer than its runs, so these share one project.
+  test('score alike under latency, pauses and drift', async () => {
+    const cwd = createProject();
+    for (const [faults, wrappers] of [
+      ['loss:5% latency:50ms,jitter=30ms', ''],
+      ['loss:5% pause:node=observer,for=2s,every=5m', ':pauseGuard=1s,maxTimeout=1500ms'],
+      ['loss:5% clock-drift:node=observer,ppm=900', ''],
+    ]) {
+      const detectors = ['./module.mjs', './deadline', './level'].map((file) => file + wrappers).join(' ');
+      const { rows } = await simulate(cwd, `--fault ${faults} -d ${detectors} --simulate 1h`);
+      const [expected, ...programs] = rows.map(({ metrics }) =>
+        ['false_positives', 'detection_time_mean', 'detection_time_p99', 'tolerated_pause'].map(
+          (id) => metrics[id].value,
+        ),
+      );
+      expect(expected[0], faults).toBeGreaterThan(10);
+      expect(programs, faults).toEqual([1, 2].map(() => expected.map((value) => expect.closeTo(value, 2))));
+    }
   });
 
   test.each([

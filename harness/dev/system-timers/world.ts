@@ -59,7 +59,8 @@ export function runTimers(
   const createProcess = (runsAt: (due: Ms) => Ms): Process => {
     const after = (delay: Ms, work: () => void): Timer => {
       const event = { at: runsAt(now + delay), work };
-      queue.splice(queue.findLastIndex(({ at }) => at > event.at) + 1, 0, event);
+      // The work of a crashed peer would pile up.
+      if (event.at <= end) queue.splice(queue.findLastIndex(({ at }) => at > event.at) + 1, 0, event);
       return {
         cancel() {
           const index = queue.indexOf(event);
@@ -96,7 +97,7 @@ export function runTimers(
       suspectedAt ??= now;
     },
   });
-  for (let event = queue.pop(); event && event.at <= end && suspectedAt === undefined; event = queue.pop()) {
+  for (let event = queue.pop(); event && suspectedAt === undefined; event = queue.pop()) {
     now = event.at;
     event.work();
   }

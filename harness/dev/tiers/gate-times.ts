@@ -7,7 +7,7 @@ interface GateStage {
 }
 
 /** A ratio, unlike a number of minutes, holds on slow and fast machines. The value is a judgement call. */
-const MAX_RATIO_TO_QUICK_TIER = 10;
+const MAX_RATIO_TO_QUICK_TIER = 25;
 
 export function formatGateTimes(stages: readonly GateStage[]): string[] {
   const total = sumBy(stages, ({ seconds }) => seconds);

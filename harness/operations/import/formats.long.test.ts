@@ -65,8 +65,11 @@ const heard = (format) => (probe) => (probe.isLost ? [] : format(probe));
 /** Each format: its name, its text, its options, and whether it can tell how many heartbeats were lost. */
 function writeFormats({ links, timeZone }) {
   const all = inOrder(links);
-  const local = ({ at }) => zoned(at, timeZone).toPlainDateTime().toString().replace('T', ' ');
-  const withOffset = ({ at }) => zoned(at, timeZone).toString({ timeZoneName: 'never' });
+  const zonedTimes = new Map(
+    all.map(({ at }) => [at, zoned(at, timeZone).toString({ timeZoneName: 'never' })]),
+  );
+  const withOffset = ({ at }) => zonedTimes.get(at);
+  const local = (probe) => withOffset(probe).slice(0, 19).replace('T', ' ');
   const reply = ({ host, seq }) => `64 bytes from ${host}: icmp_seq=${seq + 1} ttl=64 time=0 ms`;
   const samples = (probes) => probes.map(({ at, isLost }) => [at / 1000, isLost ? '0' : '1']);
   const result = links.map((probes) => ({
