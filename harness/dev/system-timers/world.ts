@@ -43,6 +43,13 @@ interface ScheduledWork {
   readonly work: () => void;
 }
 
+/** Several times as fast as `findLastIndex` and `splice`, which took most of the time of the tests. */
+function insertInOrder(queue: ScheduledWork[], event: ScheduledWork): void {
+  let index = queue.length;
+  for (; index > 0 && queue[index - 1]!.at <= event.at; index--) queue[index] = queue[index - 1]!;
+  queue[index] = event;
+}
+
 /** Returns the time of the first suspicion, or undefined if there is none until `end`. */
 export function runTimers(
   start: (world: World) => void,
@@ -60,7 +67,7 @@ export function runTimers(
     const after = (delay: Ms, work: () => void): Timer => {
       const event = { at: runsAt(now + delay), work };
       // The work of a crashed peer would pile up.
-      if (event.at <= end) queue.splice(queue.findLastIndex(({ at }) => at > event.at) + 1, 0, event);
+      if (event.at <= end) insertInOrder(queue, event);
       return {
         cancel() {
           const index = queue.indexOf(event);
