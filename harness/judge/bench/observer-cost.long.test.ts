@@ -28,7 +28,9 @@ async function measureMemory(source) {
 }
 
 test('one more peer of an observer costs its own record, and not the instance', async () => {
-  expect(await measureMemory(registry(...IN_MAP))).toBeLessThan(200);
+  const small = await measureMemory(registry(...IN_MAP));
+  expect(small).toBeGreaterThan(60);
+  expect(small).toBeLessThan(200);
   const withWindow = await measureMemory(registry(...IN_MAP, 'new Float64Array(500)'));
   expect(withWindow).toBeGreaterThan(4000);
   expect(withWindow).toBeLessThan(4500);

@@ -1,5 +1,5 @@
 /** Measures what one more peer costs a monitor or an observer: the growth of its memory from fewer peers to more. */
-import type { Ms } from '../../base/model/cluster.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import type { ObserverSubject } from '../../candidates/observers/host.ts';
 import { listRehearsedPeers } from '../../candidates/observers/rehearsal.ts';
 import { hostTurns } from '../../candidates/observers/virtual-observer.ts';
@@ -9,8 +9,9 @@ import { ObserverLoad } from './observer-load.ts';
 import type { DetectorMemoryUsage } from './result.ts';
 
 const FEW_PEERS = 10;
-/** With fewer, the noise of the heap would be over 50 bytes for each. */
 const MIN_MANY_PEERS = 60;
+/** What V8 adds or frees between two readings of the heap while it compiles, as measured. */
+const HEAP_NOISE_BYTES = 40_000;
 
 const IDLE: ObserverSubject = { definition: { observer: () => ({}) }, params: {}, interval: 1 };
 
@@ -27,37 +28,67 @@ export interface ObserverMemoryRequest {
   readonly time: Ms;
 }
 
-/**
- * Each size is what a release frees. A virtual timer is as large as one of
- * Node.js, which a test checks.
- */
+/** A virtual timer is as large as one of Node.js, which a test checks. */
 export async function measureObserverMemory(
   subject: ObserverSubject,
   { heartbeats, maxPeers, time }: ObserverMemoryRequest,
 ): Promise<DetectorMemoryUsage> {
-  const loads: ObserverLoad[] = [];
-  const fill = (peers: readonly string[]): Promise<void> =>
-    hostTurns(() => {
-      const load = new ObserverLoad(subject, peers);
-      load.advance(heartbeats);
-      loads.push(load);
-      releaseLatestTimers();
-    });
-  const names = listRehearsedPeers(Math.max(MIN_MANY_PEERS, maxPeers));
+  const loads = new LoadStack(subject);
   // The first load stays to the end, and with it the compiled code.
-  await fill(names.slice(0, FEW_PEERS));
+  await loads.push(FEW_PEERS, heartbeats);
   const startedAt = getThreadCpuTime();
-  await fill(names.slice(0, FEW_PEERS));
+  await loads.push(FEW_PEERS, heartbeats);
   const affordable = Math.floor((FEW_PEERS * time) / (getThreadCpuTime() - startedAt));
-  const many = names.slice(0, Math.max(MIN_MANY_PEERS, affordable));
-  await fill(many);
-  const withBoth = await readSettledMemory();
-  loads.pop();
-  const withFew = await readSettledMemory();
-  loads.pop();
-  const withNone = await readSettledMemory();
-  loads.pop();
-  const growth = withBoth - withFew - (withFew - withNone);
-  const bytesPerPeer = Math.max(0, Math.round(growth / (many.length - FEW_PEERS)));
-  return { bytesPerPeer, peers: many.length, heartbeats };
+  const peers = Math.max(MIN_MANY_PEERS, Math.min(maxPeers, affordable));
+  await loads.push(peers, heartbeats);
+  const ofMany = await loads.pop();
+  const filled = { bytesPerPeer: divideGrowth(await loads.pop(), ofMany, peers), peers, heartbeats };
+  const noise = HEAP_NOISE_BYTES / peers;
+  if (peers >= maxPeers || filled.bytesPerPeer > 10 * noise) return filled;
+
+  // More peers drown the noise, but get fewer heartbeats. That counts unless it leaves their windows half empty.
+  const fewer = await loads.push(maxPeers, heartbeats, time);
+  await loads.push(FEW_PEERS, fewer);
+  const bytesPerPeer = divideGrowth(await loads.pop(), await loads.pop(), maxPeers);
+  return bytesPerPeer < filled.bytesPerPeer - noise
+    ? filled
+    : { bytesPerPeer, peers: maxPeers, heartbeats: fewer };
+}
+
+function divideGrowth(bytesOfFew: number, bytesOfMany: number, manyPeers: number): number {
+  return Math.max(0, Math.round((bytesOfMany - bytesOfFew) / (manyPeers - FEW_PEERS)));
+}
+
+/** Holds running observers. The size of each is what its release frees. */
+class LoadStack {
+  readonly #subject: ObserverSubject;
+  readonly #loads: ObserverLoad[] = [];
+  /** Keeps the names of the peers, which are no cost of the observer. */
+  readonly #names: NodeId[][] = [];
+
+  constructor(subject: ObserverSubject) {
+    this.#subject = subject;
+  }
+
+  /** Returns the heartbeats that each peer got, which `maxTime` of CPU time can limit. */
+  push(peers: number, heartbeats: number, maxTime: Ms = Number.POSITIVE_INFINITY): Promise<number> {
+    const names = listRehearsedPeers(peers);
+    this.#names.push(names);
+    return hostTurns(() => {
+      const load = new ObserverLoad(this.#subject, names);
+      const deadline = getThreadCpuTime() + maxTime;
+      let sent = 0;
+      for (; sent < heartbeats && getThreadCpuTime() < deadline; sent++) load.advance(1);
+      this.#loads.push(load);
+      releaseLatestTimers();
+      return sent;
+    });
+  }
+
+  /** Releases the latest observer, and returns its bytes. */
+  async pop(): Promise<number> {
+    const held = await readSettledMemory();
+    this.#loads.pop();
+    return held - (await readSettledMemory());
+  }
 }
