@@ -22,6 +22,7 @@ const RUNS: Readonly<Record<SubjectKind, readonly string[]>> = {
     '--fault loss:5% latency:20ms -d system:etcd system:nats system:kubernetes --trials 2',
     '--fault loss:5% latency:100ms,jitter=20ms -d all --trials 1',
     '--fault loss:5% latency:100ms,jitter=20ms -d systems --trials 1',
+    '--fault loss:5% latency:20ms -d ./prober.mjs --trials 2',
   ],
   protocol: ['crash lossy-link -p swim ring ping --trials 2'],
   connection: ['idle silent server-restart --system ./heartbeat.mjs'],
