@@ -1,44 +1,10 @@
-/** Measures the CPU time and memory of a run's detectors. */
+/** The last step of a run: measures the CPU time and memory of its detectors, after everything is scored. */
 
 import type { MeasuredOverhead } from '../base/measured.ts';
 import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import type { Result } from '../base/result.ts';
 import { measureDetectorOverhead, RUN_INTERRUPTED_REASON } from '../judge/bench/overhead.ts';
 import { findIntervalSweeps } from '../judge/scoring/conclusions/frontier.ts';
-import type { RunRequest } from './request.ts';
-
-/** What does not fit in these limits is measured at the end of the run. */
-const EARLY_LIMITS = { cpuTime: 5000, timeout: 5000 };
-
-export interface EarlyMeasurement extends AsyncDisposable {
-  readonly done: Promise<unknown>;
-}
-
-/**
- * Measures the user's detectors of the first scenario beside the simulation, so that `measureOverhead` finds their
- * cost already known. Beside a live trial, it would add noise.
- */
-export function measureOverheadEarly({ scenarios, shard, stop }: RunRequest): EarlyMeasurement {
-  const isPossible = !shard && scenarios.every(({ cluster }) => cluster === 'simulated');
-  const configurations = (isPossible ? scenarios.slice(0, 1) : []).flatMap(({ candidates, scenario }) =>
-    candidates
-      .filter(({ file }) => file !== undefined)
-      .map((candidate) => ({ candidate, interval: candidate.interval ?? scenario.heartbeat.interval })),
-  );
-  const disposal = new AbortController();
-  const done = measureDetectorOverhead(
-    configurations,
-    AbortSignal.any([stop, disposal.signal]),
-    EARLY_LIMITS,
-  );
-  return {
-    done,
-    async [Symbol.asyncDispose]() {
-      disposal.abort();
-      await done;
-    },
-  };
-}
 
 /**
  * Measures the CPU time and memory of each configuration in a result.
