@@ -90,8 +90,8 @@ export class VirtualObserver implements Turn, ObserverProcess {
   readonly #options: VirtualObserverOptions;
   #started: StartedObserver | undefined;
   #hasFailed = false;
-  /** The latest turn after which the timers were within the limit for each peer. */
-  #fewTimersAt: Ms = 0;
+  /** Since when the timers have been over the limit for each peer. */
+  #excessSince: Ms | undefined;
 
   constructor(subject: ObserverSubject, options: VirtualObserverOptions, surroundings: VirtualSurroundings) {
     this.timers = new TimerQueue(0, { maxPending: MAX_PENDING_TIMERS, firesEarly: options.earlyTimers });
@@ -230,8 +230,8 @@ export class VirtualObserver implements Turn, ObserverProcess {
   #failIfTimersLeak(): void {
     const { size, now } = this.timers;
     const limit = MAX_PENDING_TIMERS_PER_PEER * this.#options.peers.length;
-    if (size <= limit) this.#fewTimersAt = now;
-    else if (now - this.#fewTimersAt > MAX_TIMER_BURST_INTERVALS * this.#subject.interval)
+    this.#excessSince = size > limit ? (this.#excessSince ?? now) : undefined;
+    if (now - (this.#excessSince ?? now) > MAX_TIMER_BURST_INTERVALS * this.#subject.interval)
       this.fail(createTimerLeakError(limit));
   }
 
