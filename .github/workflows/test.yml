@@ -25,7 +25,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
-      # a smoke test needs a namespace, which AppArmor refuses to ordinary users of this image
+      # a test mounts a small disk in a namespace, which AppArmor refuses to ordinary users of this image
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci
       - run: npm test

@@ -194,17 +194,6 @@ test('puts a regression and an error into the job summary, but leaves --markdown
   });
 });
 
-test('exits 2 if a short simulation looks worse, but not for a harmless change', async () => {
-  const cwd = createTestFolder();
-  for (const timeout of ['550ms', '350ms', '360ms']) {
-    const flags = ['--simulate', '--trials', '1', '--reporter', 'json', '--name', timeout];
-    await flatline(['run', 'lossy-link', '-d', `fixed:${timeout}`, ...flags], { cwd });
-  }
-  const undecided = await flatline(['compare', '550ms', '350ms'], { cwd });
-  expect([undecided.exitCode, undecided.stdout]).toEqual([2, expect.stringContaining('looks worse')]);
-  expect((await flatline(['compare', '350ms', '360ms'], { cwd })).exitCode).toBe(0);
-});
-
 test('compare adds a new scenario to its baseline, but none that is timed for its detector', async () => {
   const cwd = folderWithScenario();
   writeTestFiles(cwd, { 'b.yaml': { ...SMALL_TEST_SCENARIO, name: 'b' } });

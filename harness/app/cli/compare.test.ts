@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { flatline, readLatestRunId } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { listLinesBeyondTables } from '../../dev/testing/screen-lines.ts';
 
 let cwd = '';
@@ -66,4 +67,15 @@ test.each([
   const { exitCode, stderr } = await flatline(args, { cwd });
   expect(stderr).toMatch(says);
   expect(exitCode).toBe(64);
+});
+
+test('exits 2 if a short simulation looks worse, but not for a harmless change', async () => {
+  const cwd = createTestFolder();
+  for (const timeout of ['550ms', '350ms', '360ms']) {
+    const flags = ['--simulate', '--trials', '1', '--reporter', 'json', '--name', timeout];
+    await flatline(['run', 'lossy-link', '-d', `fixed:${timeout}`, ...flags], { cwd });
+  }
+  const undecided = await flatline(['compare', '550ms', '350ms'], { cwd });
+  expect([undecided.exitCode, undecided.stdout]).toEqual([2, expect.stringContaining('looks worse')]);
+  expect((await flatline(['compare', '350ms', '360ms'], { cwd })).exitCode).toBe(0);
 });

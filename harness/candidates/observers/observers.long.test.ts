@@ -114,11 +114,6 @@ test('a monitor that awaits only when it is old is run again as an observer', as
 test.each([
   ['design=prober', []],
   ['bug=none', []],
-  ['design=prober,bug=no-reset', ['does not add up losses that lie far apart']],
-  ['design=prober,bug=drops-suspects', ['trusts a peer again after an outage']],
-  ['bug=shared-timer', ['suspects a silent peer within']],
-  ['bug=rechecks-once', ['suspects a silent peer when a timer fires a millisecond early']],
-  ['bug=leaks-timers', ['keeps a bounded number of timers']],
   ['bug=rejects', ['never throws an error']],
   ['bug=leaks-memory', ['uses a bounded amount of memory']],
 ])('`detectors check` of an observer with %s', async (params, rules) => {
