@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { PerTrialValues } from '../../base/result/row.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
-import { perCandidateMetrics, TRUTH_DEPENDENT_METRICS } from '../scoring/totals/metrics.ts';
+import { listMetricsThatDependOn, perCandidateMetrics } from '../scoring/totals/metrics.ts';
 import { compareSides } from './compare.ts';
 import type { ComparisonSide, ComparisonSideScenario, MetricComparison } from './result.ts';
 
@@ -252,7 +252,7 @@ describe('figures that both sides compute differently', () => {
   test('are metrics', () => {
     const ids = perCandidateMetrics.map(({ id }) => id);
     const known = (metric: string) => ids.some((id) => id === metric || id.startsWith(`${metric}_`));
-    expect(TRUTH_DEPENDENT_METRICS.filter((metric) => !known(metric))).toEqual([]);
+    expect(listMetricsThatDependOn('truth').filter((metric) => !known(metric))).toEqual([]);
   });
 });
 

@@ -2,7 +2,7 @@
 import type { TrialBlockValues } from '../../base/result/row.ts';
 import { sum, sumBy } from '../../base/stats/arrays.ts';
 import { clopperPearsonBounds } from '../../base/stats/intervals.ts';
-import { perCandidateMetrics } from '../scoring/totals/metrics.ts';
+import { findComparisonKind } from '../scoring/totals/metrics.ts';
 import type { RowComparisonInput, UnjudgedComparison } from './measures.ts';
 
 // The following numbers are judgement calls.
@@ -16,9 +16,7 @@ const RATE_CONFIDENCE = 0.995;
 
 export function isFarWorse({ metric, a, b }: UnjudgedComparison, subject: RowComparisonInput): boolean {
   if (a === null || b === null) return false;
-  // The metrics of a situation end with their phase, in braces.
-  const [name] = metric.split('{');
-  const kind = perCandidateMetrics.find(({ id }) => id === name)?.metric.compare;
+  const kind = findComparisonKind(metric);
   if (!kind) return false;
   switch (kind) {
     case 'detection times':

@@ -3,7 +3,7 @@
  * verdict that the schedule alone could cause becomes `inconclusive`.
  */
 
-import { TRUTH_DEPENDENT_METRICS } from '../scoring/totals/metrics.ts';
+import { findComparisonKind, listMetricsThatDependOn } from '../scoring/totals/metrics.ts';
 import { computeObservedTimePerTrial, hasDifferentSchedule } from './heartbeat-changes.ts';
 import type { UnjudgedComparison } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';
@@ -18,7 +18,7 @@ export function withholdScheduleDependentVerdicts(
 ): UnjudgedComparison {
   if (!hasDifferentSchedule(pair.a, pair.b)) return measured;
   const withheld =
-    measured.metric === 'undetected'
+    findComparisonKind(measured.metric) === 'undetected crashes'
       ? withholdForCrashLength(pair)
       : withholdForObservedTime(measured, pair, margins);
   return withheld ? { ...measured, withheld } : measured;
@@ -47,7 +47,7 @@ function withholdForObservedTime(
   { a, b }: ScenarioPair,
   margins: ComparisonMargins,
 ): UnjudgedComparison['withheld'] {
-  if (!TRUTH_DEPENDENT_METRICS.some((id) => metric.startsWith(id)) || haveSameSteadyFaults(a, b))
+  if (!listMetricsThatDependOn('truth').some((id) => metric.startsWith(id)) || haveSameSteadyFaults(a, b))
     return undefined;
   const ratio = computeObservedTimePerTrial(b) / computeObservedTimePerTrial(a);
   if (Math.max(ratio, 1 / ratio) <= 1 + margins.rate) return undefined;

@@ -49,10 +49,10 @@ export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
    */
   readonly compare?: MetricComparisonKind | false;
   /**
-   * Set if the scenario's `truth` key decides what the metric counts. `compare` then withholds its verdict if the
-   * sides differ in that key, also for the metrics whose IDs start with this one.
+   * What changes the metric although the subject is the same. If the sides differ in it, `compare` withholds its
+   * verdict, also for the metrics whose IDs start with this one.
    */
-  readonly dependsOnTruth?: true;
+  readonly dependsOn?: readonly MetricCondition[];
   /**
    * Measures the metric for a threshold. Defaults to `compute`, with its 95% CI scaled to the threshold's
    * confidence level.
@@ -138,6 +138,15 @@ export type MetricComparisonKind =
   | 'elections'
   | 'pauses'
   | 'sizes';
+
+export type MetricCondition =
+  /** The scenario's key `truth`. */
+  | 'truth'
+  | 'trial length'
+  /** An unscored last phase, which only a metric of whole trials includes. */
+  | 'settling phase'
+  /** Only a live run measures it unasked. */
+  | 'cluster';
 
 /** The fields of a threshold that affect how its metric is measured. */
 export type ThresholdMeasurementOptions = Pick<Threshold, 'aggregate' | 'confidence' | 'rateUnit'> &

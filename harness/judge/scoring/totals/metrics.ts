@@ -3,6 +3,7 @@
  * usable in thresholds and comparisons. `metric.ts` documents the fields. Definitions follow Chen, Toueg and
  * Aguilera (2002).
  */
+
 import type { Threshold, ThresholdMetricInfo } from '../../../base/model/checks.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import {
@@ -62,6 +63,7 @@ import {
   selectFirstOrLastObserver,
   sumSuspicionCounts,
 } from './estimates.ts';
+import type { MetricCondition } from './metric.ts';
 import {
   describeMetricForThresholds,
   expandMetricAggregates,
@@ -261,7 +263,7 @@ const metrics: readonly MetricDefinition[] = [
     unit: 'h',
     better: 'neither',
     worseIfTimeout: false,
-    dependsOnTruth: true,
+    dependsOn: ['truth', 'trial length'],
     definition:
       'Time for which live peers were monitored, summed over all links (link-hours). False positives are counted during this time.',
     compute: ({ observedTime }) => ({ value: observedTime / HOUR }),
@@ -274,7 +276,7 @@ const metrics: readonly MetricDefinition[] = [
     unit: 'count',
     better: 'lower',
     worseIfTimeout: 'shorter',
-    dependsOnTruth: true,
+    dependsOn: ['truth'],
     definition:
       'Suspicions of a live peer (S-transitions). A suspicion that the scenario’s `truth` key allows counts only if it continues for longer than `truth.allowance` after the peer is back.',
     compute: createSuspicionCountEstimator(({ falsePositives }) => sumSuspicionCounts(falsePositives)),
@@ -354,7 +356,7 @@ const metrics: readonly MetricDefinition[] = [
     unit: '1/h',
     better: 'lower',
     worseIfTimeout: 'shorter',
-    dependsOnTruth: true,
+    dependsOn: ['truth', 'trial length'],
     definition:
       'False positives per link-hour (λ_M). The confidence interval is wider if false positives come in bursts.',
     compute: estimateFalsePositiveRate,
@@ -377,7 +379,7 @@ const metrics: readonly MetricDefinition[] = [
     unit: 'ms',
     better: 'lower',
     worseIfTimeout: false,
-    dependsOnTruth: true,
+    dependsOn: ['truth'],
     definition: 'Mean time for which a live peer stays suspected (T_M).',
     compute: estimateFalsePositiveDuration,
     forThreshold: estimateFalsePositiveDurationForThreshold,
@@ -395,7 +397,7 @@ const metrics: readonly MetricDefinition[] = [
     unit: 'share',
     better: 'higher',
     worseIfTimeout: 'shorter',
-    dependsOnTruth: true,
+    dependsOn: ['truth', 'trial length'],
     definition: 'Probability that a live peer is trusted at a random instant (P_A).',
     compute: estimateQueryAccuracy,
     perPhase: true,
@@ -654,6 +656,7 @@ const metrics: readonly MetricDefinition[] = [
     definition: 'Messages per second that each sender sends while it is up.',
     compute: ({ cluster, heartbeats }) => estimateTrafficPerNode(cluster ?? heartbeats, 'messages'),
     forThreshold: ({ cluster, heartbeats }) => computeTrafficPerNode(cluster ?? heartbeats, 'messages'),
+    dependsOn: ['trial length', 'settling phase'],
     compare: 'sizes',
     notReplayed: TRACE_LACKS_TRAFFIC,
     alias: 'messages_per_node',
@@ -669,6 +672,7 @@ const metrics: readonly MetricDefinition[] = [
     definition: 'Bytes per second that each sender sends while it is up, excluding TCP and IP headers.',
     compute: ({ cluster, heartbeats }) => estimateTrafficPerNode(cluster ?? heartbeats, 'bytes'),
     forThreshold: ({ cluster, heartbeats }) => computeTrafficPerNode(cluster ?? heartbeats, 'bytes'),
+    dependsOn: ['trial length', 'settling phase'],
     compare: 'sizes',
     notReplayed: TRACE_LACKS_TRAFFIC,
     alias: 'bytes_per_node',
@@ -685,6 +689,7 @@ const metrics: readonly MetricDefinition[] = [
       'Wire bytes per second for each sender while it is up, computed from message sizes. Includes IPv4 packets in both directions, with handshakes and ACKs. Excludes the link layer and the hops through the proxy. For a detector or protocol, it also excludes retransmissions, TLS and the setup of a persistent connection.',
     compute: ({ cluster, heartbeats }) => estimateTrafficPerNode(cluster ?? heartbeats, 'wireBytes'),
     forThreshold: ({ cluster, heartbeats }) => computeTrafficPerNode(cluster ?? heartbeats, 'wireBytes'),
+    dependsOn: ['trial length', 'settling phase'],
     compare: 'sizes',
     notReplayed: TRACE_LACKS_TRAFFIC,
     wholeTrials: true,
@@ -744,6 +749,7 @@ const metrics: readonly MetricDefinition[] = [
     worseIfTimeout: false,
     definition: 'Memory that one detector needs per peer, with a full window.',
     compute: ({ stateBytes }) => (stateBytes === undefined ? EMPTY_ESTIMATE : { value: stateBytes }),
+    dependsOn: ['cluster'],
     compare: 'sizes',
     whyUnmeasured: explainIfStateSizeUnmeasured,
     whyMissing: 'the detector threw an error while its memory was measured; run flatline detectors check',
@@ -787,10 +793,15 @@ export const tuneTargetMetrics = indexForThresholds(
   metrics.filter(({ replayed, unit, better }) => replayed && unit !== 'count' && better !== 'neither'),
 );
 
-/** The IDs of the metrics that depend on a scenario's `truth` key. */
-export const TRUTH_DEPENDENT_METRICS: readonly string[] = metrics
-  .filter(({ dependsOnTruth }) => dependsOnTruth)
-  .map(({ id }) => id);
+export function listMetricsThatDependOn(condition: MetricCondition): string[] {
+  return metrics.filter(({ dependsOn }) => dependsOn?.includes(condition)).map(({ id }) => id);
+}
+
+/** @param metric an ID, which in a situation ends with its phase in braces */
+export function findComparisonKind(metric: string): MetricDefinition['compare'] {
+  const [name] = metric.split('{');
+  return perCandidateMetrics.find(({ id }) => id === name)?.metric.compare;
+}
 
 function indexForThresholds(
   definitions: readonly MetricDefinition[],
