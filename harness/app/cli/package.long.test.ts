@@ -143,6 +143,8 @@ test('the package compiles a file that Node.js cannot load', async () => {
  * browser builds or type declarations use them.
  */
 const UNUSED_DEPENDENCIES = [
+  '@types/d3-format',
+  '@types/d3-time-format',
   '@types/estree',
   '@types/node',
   '@types/whatwg-mimetype',
