@@ -11,6 +11,8 @@ export function getProcessCpuTime(): Ms {
 
 /** Leaves out the compiler's threads, and the time in which this thread waited for a CPU. */
 export function getThreadCpuTime(): Ms {
+  // Linux updates a thread's time only at a tick of the scheduler, such as every 4 ms, or when asked for this.
+  process.cpuUsage();
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1000;
 }

@@ -6,7 +6,7 @@ import { getThreadCpuTime } from './cpu-time.ts';
 
 /** The rounds whose mean counts. They share one state of the compiler, so their spread is no confidence interval. */
 export const TIMING_ROUNDS = 6;
-const ROUND_TIME_MS: Ms = 1.5;
+const ROUND_TIME_MS: Ms = 4;
 /** Work that a detector does less often than in all rounds together is missed. */
 const MIN_ROUND_HEARTBEATS = 2000;
 /** The duration of a batch of heartbeats, which makes the cost of reading the clock negligible. */
