@@ -3,8 +3,21 @@
 import type { MeasuredOverhead } from '../base/measured.ts';
 import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import type { Result } from '../base/result.ts';
-import { measureDetectorOverhead, RUN_INTERRUPTED_REASON } from '../judge/bench/overhead.ts';
+import {
+  isMeasuredFile,
+  measureDetectorOverhead,
+  RUN_INTERRUPTED_REASON,
+  startMeasuringThread,
+} from '../judge/bench/overhead.ts';
 import { findIntervalSweeps } from '../judge/scoring/conclusions/frontier.ts';
+import type { RunRequest } from './request.ts';
+
+/** Starts the thread for a user's detector beside a simulation. Beside a live trial, it would add noise. */
+export function prepareOverheadMeasurement({ scenarios, shard }: RunRequest): void {
+  const candidates = scenarios.flatMap((scenario) => scenario.candidates);
+  if (!shard && scenarios.every(({ cluster }) => cluster === 'simulated') && candidates.some(isMeasuredFile))
+    startMeasuringThread();
+}
 
 /**
  * Measures the CPU time and memory of each configuration in a result.

@@ -38,10 +38,10 @@ export const RUN_INTERRUPTED_REASON = 'the run was interrupted';
 
 type MeasuringThread = Piscina<DetectorMeasurementRequest, DetectorCpuAndMemoryCost>;
 
-function createMeasuringThread(): MeasuringThread {
+function createMeasuringThread(minThreads = 0): MeasuringThread {
   return new Piscina({
     filename: new URL(`./overhead-thread${extname(import.meta.url)}`, import.meta.url).href,
-    minThreads: 0,
+    minThreads,
     maxThreads: 1,
     idleTimeout: 5000,
     resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB },
@@ -50,6 +50,20 @@ function createMeasuringThread(): MeasuringThread {
 
 /** Built-in detectors start nothing, so all runs in a process share one thread for them. */
 const builtInThread = createMeasuringThread();
+
+/** A thread that has run no user's code yet. The next measurement takes it. */
+let startedThread: MeasuringThread | undefined;
+
+/** Lets a thread load flatline in the background, which takes about as long as a measurement. */
+export function startMeasuringThread(): void {
+  startedThread ??= createMeasuringThread(1);
+}
+
+function takeMeasuringThread(): MeasuringThread {
+  const thread = startedThread ?? createMeasuringThread();
+  startedThread = undefined;
+  return thread;
+}
 
 /**
  * The costs that this process has measured, by detector and then by cache key. A test that calls `run()` many
@@ -93,6 +107,10 @@ function whyNotMeasured(uses: readonly ConfigurationToMeasure[]): string | undef
   return whyImpossible(uses[0]!.candidate) ?? uses.find((use) => use.notMeasured !== undefined)?.notMeasured;
 }
 
+export function isMeasuredFile(candidate: Candidate): boolean {
+  return candidate.file !== undefined && whyImpossible(candidate) === undefined;
+}
+
 function whyImpossible({ file, pattern, modelOf }: Candidate): string | undefined {
   if (isRealSystem(pattern)) return 'flatline cannot measure the detector inside a real system';
   if (modelOf !== undefined) return 'a model does not have the overhead of the real system';
@@ -108,7 +126,7 @@ export class DetectorMeter {
   readonly #limits: MeasurementTimeLimits;
   readonly #startedAt: Ms = getProcessCpuTime();
   /** The thread for detectors from files. It ends with the run, along with anything that they started. */
-  readonly #fileThread = createMeasuringThread();
+  readonly #fileThread = takeMeasuringThread();
   /**
    * The error message for each detector whose measurement failed. The other configurations of such a detector
    * are skipped.
