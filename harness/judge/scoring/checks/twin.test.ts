@@ -68,3 +68,21 @@ test('an unfinished twin leaves the check open, with its reason', () => {
     undefined,
   ]);
 });
+
+test.for([
+  [{ discarded: 2, limit: 0 }, 'fail'],
+  [{ discarded: 2, limit: 1 }, 'fail'],
+  [{ discarded: 2, limit: 2 }, 'pass'],
+  [{ discarded: 0, limit: 0 }, 'pass'],
+])(
+  'if the twin misses two crashes in three, a live count with %j is %s',
+  ([{ discarded, limit }, verdict]) => {
+    const build = (own, value, n, discardedCrashes) => {
+      const metrics = { undetected: { value, n }, crashes_discarded: { value: discardedCrashes } };
+      const scenario = buildScenario('undetected', [own], { rows: [{ label: 'mine', metrics }] });
+      return { ...scenario, checks: [{ ...scenario.checks[0], measured: { unit: 'count', limit, value } }] };
+    };
+    const live = build('pass', 0, 3 - discarded, discarded);
+    expect(concludeWithTwin(live, finished(build('fail', 600, 900, 0))).checks[0].verdict).toBe(verdict);
+  },
+);

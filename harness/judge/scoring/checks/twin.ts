@@ -3,6 +3,7 @@ import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 import { poissonBounds } from '../../../base/stats/intervals.ts';
 import { HOUR } from '../../../base/util/units.ts';
+import { requireMetric } from '../totals/metrics.ts';
 
 /** The result of a twin, or why it has none. */
 export type TwinOutcome =
@@ -22,7 +23,7 @@ export function concludeWithTwin(live: ScenarioResult, twin: TwinOutcome | undef
     };
   const decide = (check: CheckResult): CheckResult => {
     const simulated = findTwinCheck(twin.result, check);
-    return simulated ? decideCheck(live, check, simulated) : check;
+    return simulated ? decideCheck(live, check, twin.result, simulated) : check;
   };
   return {
     ...live,
@@ -37,11 +38,18 @@ export function findTwinCheck({ checks }: ScenarioResult, live: CheckResult): Ch
   );
 }
 
-function decideCheck(live: ScenarioResult, check: CheckResult, simulated: CheckResult): CheckResult {
+function decideCheck(
+  live: ScenarioResult,
+  check: CheckResult,
+  twin: ScenarioResult,
+  simulated: CheckResult,
+): CheckResult {
   if (check.verdict === 'fail' || check.verdict === 'invalid') return check;
   // A count or an expectation is a fact about the live trials, whereas the twin has far more trials.
   const isEstimate = simulated.measured !== undefined && simulated.measured.unit !== 'count';
-  if (simulated.verdict === 'fail' && !simulated.undecidable && (isEstimate || simulated.age !== undefined))
+  const appliesLive =
+    isEstimate || simulated.age !== undefined || failsWithDiscardedCrashes(live, twin, simulated);
+  if (simulated.verdict === 'fail' && !simulated.undecidable && appliesLive)
     return adoptVerdict(check, simulated);
   if (check.verdict === 'pass' || !isEstimate) return check;
   if (simulated.verdict !== 'pass')
@@ -50,6 +58,23 @@ function decideCheck(live: ScenarioResult, check: CheckResult, simulated: CheckR
   return objection
     ? explainIfOpen(check, `The simulation passes, but ${objection}`)
     : adoptVerdict(check, simulated);
+}
+
+/** Whether a live count of crashes would exceed its limit if the discarded crashes had gone as the twin's did. */
+function failsWithDiscardedCrashes(
+  live: ScenarioResult,
+  twin: ScenarioResult,
+  { row, metric, measured }: CheckResult,
+): boolean {
+  const readMetric = ({ rows }: ScenarioResult, id: string) =>
+    rows.find(({ label }) => label === row)?.metrics[id];
+  if (!metric || !measured || !requireMetric(metric).ofCrashes) return false;
+  const discarded = readMetric(live, 'crashes_discarded')?.value;
+  const simulated = readMetric(twin, metric);
+  if (!discarded || !simulated?.value) return false;
+  return (
+    (readMetric(live, metric)?.value ?? 0) + (discarded * simulated.value) / simulated.n > measured.limit
+  );
 }
 
 function explainIfOpen(check: CheckResult, sentence: string): CheckResult {
