@@ -71,7 +71,7 @@ function failsWithDiscardedCrashes(
   if (!metric || !measured || !requireMetric(metric).ofCrashes) return false;
   const discarded = readMetric(live, 'crashes_discarded')?.value;
   const simulated = readMetric(twin, metric);
-  if (!discarded || !simulated?.value) return false;
+  if (!discarded || !simulated?.value || !simulated.n) return false;
   return (
     (readMetric(live, metric)?.value ?? 0) + (discarded * simulated.value) / simulated.n > measured.limit
   );
