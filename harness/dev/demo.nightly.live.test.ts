@@ -19,7 +19,9 @@ test('the demo repeats its settings live, and the first example runs', OPTIONS, 
     'Best within 1 false positive per link-day: akka and phi, which tie, with a heartbeat every 1 s.',
   );
   expect(printed.trim().split('\n').length).toBeLessThanOrEqual(30);
-  const figure = /`(report --figure [^`]+)`/.exec(readFileSync(join(clone, 'README.md'), 'utf8'))[1];
+  const figure = /`(report --figure tradeoff [^`]+)`/.exec(
+    readFileSync(join(clone, 'CONTRIBUTING.md'), 'utf8'),
+  )[1];
   await runSetupCommand(`npx flatline ${figure}`, clone);
   const { scenarios, findings } = JSON.parse(
     readFileSync(join(clone, '.flatline/latest/result.json'), 'utf8'),
