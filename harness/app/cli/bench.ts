@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { parseDuration } from '../../base/util/units.ts';
-import { BENCHMARK_SEED } from '../../judge/bench/measure.ts';
-import { wholeNumberParser } from './options.ts';
+import { BENCHMARK_HEARTBEAT_INTERVAL_MS, BENCHMARK_SEED } from '../../judge/bench/measure.ts';
+import { parseHeartbeatInterval, wholeNumberParser } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
 const MIN_MEASUREMENT_MS = 1;
@@ -26,6 +26,11 @@ export function benchCommand(terminal: Terminal) {
         .default([100, 1000], '100,1000'),
     )
     .addOption(
+      new Option('--interval <time>', 'time between the heartbeats of a peer')
+        .argParser(parseHeartbeatInterval)
+        .default(BENCHMARK_HEARTBEAT_INTERVAL_MS, formatDuration(BENCHMARK_HEARTBEAT_INTERVAL_MS)),
+    )
+    .addOption(
       new Option('--time <duration>', 'how long each measurement runs, from 1ms to 1m')
         .argParser(parseMeasurementTime)
         .default(250, '250ms'),
@@ -46,7 +51,7 @@ export function benchCommand(terminal: Terminal) {
     .option('--json', 'print the result as JSON')
     .option('--quiet', 'hide progress')
     .addHelpText('after', HELP)
-    .action(async ({ detector, window, time, peers, seed, out, json, quiet }) => {
+    .action(async ({ detector, window, interval, time, peers, seed, out, json, quiet }) => {
       const { resolveBenchmarkCandidates, runBenchmark } = await import('../../judge/bench/bench.ts');
       const { parseDetectorFlag } = await import('../../candidates/loading/parse.ts');
       const { buildBenchReport } = await import('../../../reports/sections/bench.ts');
@@ -56,8 +61,11 @@ export function benchCommand(terminal: Terminal) {
         detector?.map(parseDetectorFlag),
         window,
         process.cwd(),
+        interval,
       );
-      const result = await runBenchmark(candidates, { seed, time, peers }, (name) => log(`▸ ${name}`));
+      const result = await runBenchmark(candidates, { seed, time, peers, interval }, (name) =>
+        log(`▸ ${name}`),
+      );
       const formats = ['json', 'csv', 'html', 'terminal'] as const;
       const saved = await writeReports(buildBenchReport(result), formats, out, terminal, json);
       if (json) terminal.print(JSON.stringify(result));

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
+import { Command } from '@commander-js/extra-typings';
 import { detectors } from '../../../detectors/index.ts';
 import { DEFAULT_CHECK_INTERVAL_MS } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
@@ -10,7 +10,6 @@ import { escapeForTerminal } from '../../base/util/escape.ts';
 import { createNewFiles } from '../../base/util/files.ts';
 import { flatlineCommandPrefix, packageRoot } from '../../base/util/host.ts';
 import { findPackageRunner } from '../../base/util/package-manager.ts';
-import { HOUR } from '../../base/util/units.ts';
 import { isExternalProgram } from '../../candidates/loading/kinds.ts';
 import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../candidates/loading/resolve.ts';
 import type { RuleVerdict } from '../../judge/contract/checked-detector.ts';
@@ -18,7 +17,7 @@ import { RULES_OF_DEADLINES } from '../../judge/contract/clause.ts';
 import { formatRuleVerdicts } from './detector-verdicts.ts';
 import type { LikenessReport } from './detectors-like.ts';
 import { renderDetectorTemplates, toExplicitPath } from './init.ts';
-import { parseDurationFlag } from './options.ts';
+import { parseDurationFlag, parseHeartbeatInterval } from './options.ts';
 import { runInterruptibly, type Terminal } from './terminal.ts';
 
 /**
@@ -47,7 +46,7 @@ function checkCommand(terminal: Terminal) {
     .option(
       '--interval <time>',
       'your heartbeat interval. Without it, a timeout passes if it suits an interval of 10ms, 1s or 30s (default: 1s)',
-      parseCheckInterval,
+      parseHeartbeatInterval,
     )
     .option(
       '--like <detector>',
@@ -102,12 +101,6 @@ function checkCommand(terminal: Terminal) {
       if (isInterrupted) terminal.exitCode = EXIT_CODES.interrupted;
       else if (broken.length > 0) terminal.exitCode = EXIT_CODES.failed;
     });
-}
-
-function parseCheckInterval(text: string): Ms {
-  const interval = parseDurationFlag(text);
-  if (interval >= 1 && interval <= HOUR) return interval;
-  throw new InvalidArgumentError('Expected an interval from 1ms to 1h, such as 5s.');
 }
 
 function requireCompleteLikeOptions(named: readonly string[], like?: string, tolerance?: Ms): void {

@@ -1,11 +1,12 @@
 /** The help texts, value parsers and defaults of options that several commands share. */
+
 import { relative, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type * as z from 'zod';
 import { builtInReporters, type ReporterName, validateReporterName } from '../../../reports/index.ts';
 import type { Shard } from '../../base/model/planned-scenario.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { parseDuration } from '../../base/util/units.ts';
+import { HOUR, parseDuration } from '../../base/util/units.ts';
 import { DEFAULT_OUTPUT_FOLDER, type RunRetention } from '../../trace/run-folder.ts';
 import type { LoadedConfig } from '../config/config.ts';
 import { runOptionDefinitions } from '../config/run-options.ts';
@@ -190,4 +191,10 @@ export function createLongGapsOption() {
     '--long-gaps <meaning>',
     'what it means if a log has no row for over an hour and 100 intervals: the links were down (outages), or the logger was off (breaks), whose time is then left out (default: outages, or an error if the log suggests a break)',
   ).choices(['outages', 'breaks'] as const);
+}
+
+export function parseHeartbeatInterval(text: string): number {
+  const interval = parseDurationFlag(text);
+  if (interval >= 1 && interval <= HOUR) return interval;
+  throw new InvalidArgumentError('Expected an interval from 1ms to 1h, such as 5s.');
 }

@@ -6,6 +6,7 @@ import * as z from 'zod';
 import { detectors } from '../../../detectors/index.ts';
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import { formatProblemList } from '../../base/util/text.ts';
@@ -28,7 +29,7 @@ import {
   BENCHMARK_HEARTBEAT_INTERVAL_MS,
   CALLS_PER_SAMPLE,
   type DetectorBenchmarkOptions,
-  SYNTHETIC_HEARTBEATS_DESCRIPTION,
+  describeSyntheticHeartbeats,
 } from './measure.ts';
 import {
   BENCH_RESULT_SCHEMA_ID,
@@ -44,15 +45,15 @@ import {
  */
 export async function runBenchmark(
   candidates: readonly BenchCandidate[],
-  { seed, time, peers }: Pick<DetectorBenchmarkOptions, 'seed' | 'time' | 'peers'>,
+  { seed, time, peers, interval }: Pick<DetectorBenchmarkOptions, 'seed' | 'time' | 'peers' | 'interval'>,
   onStart: (name: string) => void,
 ): Promise<BenchResult> {
   onStart('the baseline');
-  const baseline = await measureInThread({ window: 0, seed, time, peers });
+  const baseline = await measureInThread({ window: 0, seed, time, peers, interval });
   const rows: BenchRow[] = [];
   for (const { candidate, title, setting, window } of candidates) {
     onStart(candidate.label);
-    const figures = await measureInThread({ candidate, window: window ?? 0, seed, time, peers });
+    const figures = await measureInThread({ candidate, window: window ?? 0, seed, time, peers, interval });
     const { label, detector, params } = candidate;
     const ratio = figures.heartbeat.p50 / baseline.heartbeat.p50;
     rows.push({ label, setting, detector, title, window, params, ratio, ...figures });
@@ -62,7 +63,7 @@ export async function runBenchmark(
     flatline: flatlineVersion(),
     machine: getMachineInfo(),
     seed,
-    beats: SYNTHETIC_HEARTBEATS_DESCRIPTION,
+    beats: describeSyntheticHeartbeats(interval),
     time,
     peers,
     batch: CALLS_PER_SAMPLE,
@@ -106,15 +107,14 @@ export async function resolveBenchmarkCandidates(
   specs: readonly CandidateSpec[] | undefined,
   windows: readonly number[],
   folder: string,
+  interval: Ms = BENCHMARK_HEARTBEAT_INTERVAL_MS,
 ): Promise<BenchCandidate[]> {
   const selected = specs ?? Object.keys(detectors).map((use) => ({ use, with: {}, grid: {} }));
   const listed: LabelledSpecItem<BenchCandidate>[] = [];
-  for (const spec of selected.flatMap((selectedSpec) =>
-    expandDetectorPreset(selectedSpec, BENCHMARK_HEARTBEAT_INTERVAL_MS),
-  )) {
+  for (const spec of selected.flatMap((selectedSpec) => expandDetectorPreset(selectedSpec, interval))) {
     const { candidates, problems } = await resolveCandidates(
       [spec],
-      BENCHMARK_HEARTBEAT_INTERVAL_MS,
+      interval,
       folder,
       undefined,
       undefined,
@@ -138,7 +138,7 @@ export async function resolveBenchmarkCandidates(
       for (const item of expandWindowSizes(
         candidate,
         definition,
-        await findExplicitParams(spec, folder),
+        await findExplicitParams(spec, interval, folder),
         windows,
       ))
         listed.push({ label: item.candidate.label, spec, item });
@@ -161,10 +161,11 @@ const smokeTestUnlessSimulated: typeof smokeTestDetector = (definition, ...other
 /** Returns the parameters that the user or a system sets explicitly. */
 async function findExplicitParams(
   spec: CandidateSpec,
+  interval: Ms,
   folder: string,
 ): Promise<Readonly<Record<string, unknown>>> {
   if (!spec.use.startsWith(SYSTEM_MODEL_PREFIX)) return { ...spec.with, ...spec.grid };
-  const found = await expandSystemModelSpecs(spec, BENCHMARK_HEARTBEAT_INTERVAL_MS, folder);
+  const found = await expandSystemModelSpecs(spec, interval, folder);
   const [first] = 'message' in found ? [] : found;
   return { ...first?.spec.with, ...first?.spec.grid };
 }

@@ -6,6 +6,7 @@ import { type Detector, getMeasuringContext } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { Rng } from '../../base/stats/random.ts';
+import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import { loadDetector } from '../../candidates/loading/load.ts';
 import type { ObserverSubject } from '../../candidates/observers/host.ts';
 import { listRehearsedPeers } from '../../candidates/observers/rehearsal.ts';
@@ -40,6 +41,7 @@ export interface DetectorBenchmarkOptions {
   /** The detector to measure. If absent, the baseline is measured. */
   readonly candidate?: Candidate;
   readonly window: number;
+  readonly interval: Ms;
   readonly seed: number;
   readonly time: Ms;
   readonly peers: number;
@@ -48,6 +50,7 @@ export interface DetectorBenchmarkOptions {
 export async function benchmarkDetector({
   candidate,
   window,
+  interval,
   seed,
   time,
   peers,
@@ -55,12 +58,12 @@ export async function benchmarkDetector({
   const definition = candidate && (await loadDetector(candidate));
   const settleCount = window + SETTLING_HEARTBEATS;
   if (definition?.monitor) {
-    const subject = { definition, params: candidate!.params, interval: BENCHMARK_HEARTBEAT_INTERVAL_MS };
+    const subject = { definition, params: candidate!.params, interval };
     return benchmarkObserver(subject, settleCount, time, peers);
   }
   const random = new Rng(seed, 'bench');
-  const heartbeats = generateSyntheticHeartbeats(random, SYNTHETIC_HEARTBEAT_COUNT);
-  const context = definition && getMeasuringContext(definition, BENCHMARK_HEARTBEAT_INTERVAL_MS);
+  const heartbeats = generateSyntheticHeartbeats(random, SYNTHETIC_HEARTBEAT_COUNT, interval);
+  const context = definition && getMeasuringContext(definition, interval);
   const create = (): Detector => definition?.create(candidate!.params, context!) ?? new LastArrival();
   const createSettled = (): Detector => {
     const detector = create();
@@ -134,16 +137,14 @@ class LastArrival implements Detector {
  */
 function createSuspicionTask(
   detector: Detector,
-  { at, slots }: SyntheticHeartbeats,
+  { at, slots, interval }: SyntheticHeartbeats,
   heard: number,
   random: Rng,
 ): () => number {
-  const last =
-    at[(heard - 1) % at.length]! +
-    Math.floor((heard - 1) / at.length) * slots * BENCHMARK_HEARTBEAT_INTERVAL_MS;
+  const last = at[(heard - 1) % at.length]! + Math.floor((heard - 1) / at.length) * slots * interval;
   const instants = Float64Array.from(
     { length: CALLS_PER_SAMPLE },
-    () => last + 2 * BENCHMARK_HEARTBEAT_INTERVAL_MS * random.float(),
+    () => last + 2 * interval * random.float(),
   );
   return () => {
     let sum = 0;
@@ -183,8 +184,10 @@ export const BENCHMARK_HEARTBEAT_INTERVAL_MS: Ms = 100;
 /** The mean of the exponentially distributed delay of the synthetic heartbeats. */
 const MEAN_JITTER_MS: Ms = 3;
 const LOSS_PROBABILITY = 0.01;
-/** Describes the synthetic heartbeats in reports. */
-export const SYNTHETIC_HEARTBEATS_DESCRIPTION = `heartbeats every ${BENCHMARK_HEARTBEAT_INTERVAL_MS} ms, ${MEAN_JITTER_MS} ms of jitter, ${100 * LOSS_PROBABILITY}% lost`;
+
+export function describeSyntheticHeartbeats(interval: Ms): string {
+  return `heartbeats every ${formatDurationSpaced(interval)}, ${MEAN_JITTER_MS} ms of jitter, ${100 * LOSS_PROBABILITY}% lost`;
+}
 
 /** Generates `count` received heartbeats, with random jitter and loss. */
 export function generateSyntheticHeartbeats(

@@ -75,6 +75,16 @@ test('`bench` points out a lookup that grows with the peers, and only that', asy
   expect(rows[0].scaling.points.map(({ peers }) => peers)).toEqual([10, 1000, 2000]);
 });
 
+test('`bench` gives the share of a core at the interval that it is given', async () => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'map.mjs': registry(...IN_MAP) });
+  const args = ['bench', '-d', './map.mjs', '--interval', '2s', '--peers', '10', '--time', '10ms', '--json'];
+  const { beats, rows } = JSON.parse((await flatline(args, { cwd })).stdout);
+  const [{ coreShare, nanosecondsPerMessage }] = rows[0].scaling.points;
+  expect(beats).toContain('every 2 s');
+  expect(coreShare / ((10 * nanosecondsPerMessage) / 2e9)).toBeCloseTo(0.99, 1);
+});
+
 test('`compare` fails rare but heavy work against a baseline, and passes the same detector', async () => {
   const cwd = createTestFolder();
   const detector = (work) =>
