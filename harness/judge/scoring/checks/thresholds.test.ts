@@ -44,6 +44,8 @@ describe('rejects', () => {
       { false_positive_rat: '< 1/h' },
       /^unknown metric "false_positive_rat"; did you mean "false_positive_rate"\?/,
     ],
+    [{ retrust_time_p50: '< 1s' }, /write retrust_time: p\(50\) < /],
+    [{ detection_time_mean: '< 1s' }, /write detection_time: avg < /],
     [{ observer_cpu_share: '< 5%' }, /^"observer_cpu_share" cannot have a threshold/],
     [{ 'false_positive_rate{phase:queit}': '< 1/h' }, /^unknown phase "queit"; did you mean "quiet"\?/],
     [{ 'false_positive_rate{detektor:phi}': '< 1/h' }, /^unknown tag "detektor"; did you mean "detector"\?/],

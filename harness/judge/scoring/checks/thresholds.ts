@@ -152,6 +152,11 @@ function parseThresholdKey(
       return {
         message: `"${metric}" cannot have a threshold, because the CPU time and memory of a process vary with the host; limit its traffic instead, with wire_bytes_sent`,
       };
+    const [, base = '', percentile] = /^(.+)_(?:p(\d+)|mean)$/.exec(metric) ?? [];
+    if (metrics.includes(base)) {
+      const statistic = percentile === undefined ? 'avg' : `p(${percentile})`;
+      return { message: `a threshold has its statistic in the limit; write ${base}: ${statistic} < …` };
+    }
     return {
       message: `unknown metric "${metric}"${didYouMean(metric, metrics)} (known: ${metrics.join(', ')})`,
     };
