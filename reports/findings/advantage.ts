@@ -256,7 +256,7 @@ export function describeBudgetBreach(
 ): string | undefined {
   const budget = resolveFalsePositiveBudget(group);
   const [worst] = allScenarios
-    .filter(({ invalid, isHarsher }) => invalid.length === 0 && !isHarsher)
+    .filter(({ invalid, isHarsher, isSituation }) => invalid.length === 0 && !isHarsher && !isSituation)
     .filter(({ interval }) => interval === group.scenarios[0]?.interval)
     .flatMap((scenario) => {
       const limit = Math.max(budget, resolveFalsePositiveBudget({ scenarios: [scenario] }));

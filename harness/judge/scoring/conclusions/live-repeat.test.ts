@@ -96,6 +96,14 @@ test('a detection time disagrees only beyond the noise of real timers', () => {
   );
 });
 
+test('a situation is harsh on purpose, so no budget applies to it', () => {
+  const run = buildRun([22, 2]);
+  const scenarios = run.scenarios.map((each) =>
+    each.cluster === 'live' ? { ...each, isSituation: true } : each,
+  );
+  expect(formatRunHeadline({ ...run, scenarios })).not.toContain('exceeds the budget in');
+});
+
 test('the headline says that a live scenario proves the winner over budget', () => {
   expect(formatRunHeadline(buildRun([22, 2]))).toContain(
     'fixed 2s exceeds the budget in short (live), with 20 false positives per link-hour.',
