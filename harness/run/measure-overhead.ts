@@ -4,6 +4,7 @@ import type { MeasuredOverhead } from '../base/measured.ts';
 import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import type { Result } from '../base/result.ts';
 import {
+  type ConfigurationToMeasure,
   isMeasuredFile,
   measureDetectorOverhead,
   RUN_INTERRUPTED_REASON,
@@ -42,7 +43,17 @@ export async function measureOverhead(
       notMeasured: broken.has(candidate.label) ? 'the detector threw an error' : whyNotMeasured(result),
     }));
   });
-  const { detectors } = await measureDetectorOverhead(configurations, stop);
+  // The time may not suffice for all, so those that the findings name come first.
+  const named = new Set(
+    result.findings.flatMap((finding) => ('candidates' in finding ? finding.candidates : [])),
+  );
+  const rank = ({ candidate }: ConfigurationToMeasure): number => Number(!named.has(candidate.label));
+  const measured = await measureDetectorOverhead(
+    configurations.toSorted((a, b) => rank(a) - rank(b)),
+    stop,
+  );
+  const order = configurations.map(({ candidate }) => candidate.label);
+  const detectors = measured.detectors.toSorted((a, b) => order.indexOf(a.label) - order.indexOf(b.label));
   // A merged run has the results of replayed traces, but not their detectors, so it cannot measure those.
   const labels = new Set(scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
   for (const { label } of detectors) labels.delete(label);
