@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
+import { readGuideText } from '../../dev/testing/guides.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 
@@ -150,6 +151,39 @@ test('`detectors check` fails a shared timer also in an observer that it can rep
     { sentence: expect.stringContaining('suspects a silent peer within') },
   ]);
   expect(exitCode).toBe(1);
+});
+
+const RISING_PROBER = `import { defineDetector } from 'flatline';
+  export default defineDetector({ params: { rise: 2, period: '1s' }, observer({ rise, period }, { peers, ping, suspect, trust }) {
+    for (const peer of peers) {
+      let streak = 0;
+      setInterval(() => ping(peer, { signal: AbortSignal.timeout(period / 2) }).then(
+        () => (streak = Math.max(streak, 0) + 1) >= rise && trust(peer),
+        () => (streak = Math.min(streak, 0) - 1) <= -3 && suspect(peer),
+      ), period);
+    }
+  } });`;
+
+test('the manual’s scenario for a recovery rule fails a prober that trusts one reply', async () => {
+  const cwd = createTestFolder();
+  const [, yaml] = /### Test a recovery rule.*?```yaml\n(.*?)```/s.exec(
+    readGuideText('docs/reference/comparison.md'),
+  );
+  writeTestFiles(cwd, { 'rise.mjs': RISING_PROBER, 'recovery.yaml': yaml });
+  const judge = async (rise) =>
+    (await flatline(['run', './recovery.yaml', '-d', `./rise.mjs:rise=${rise}`, '--simulate'], { cwd }))
+      .exitCode;
+  expect([await judge(2), await judge(1)]).toEqual([0, 1]);
+});
+
+test('a prober with another period than the scenario is pointed out before the trials', async () => {
+  const cwd = createTestFolder();
+  const scenario = 'heartbeat: { interval: 1s }\nduration: 10s\ntrials: 1';
+  writeTestFiles(cwd, { 'rise.mjs': RISING_PROBER, 'calm.yaml': scenario });
+  const { stderr } = await flatline(['run', './calm.yaml', '-d', './rise.mjs:period=250ms', '--simulate'], {
+    cwd,
+  });
+  expect(stderr).toMatch(/pass --interval 250ms\n.*^recording/ms);
 });
 
 test('a user’s protocol resumes from a pause as an observer does, with its timers first', async () => {
