@@ -15,7 +15,7 @@ const PATTERNS = 'push push-pull ping star ring hierarchy gossip swim raft lease
 
 const RUNS = {
   sweep: `lossy-link gc-pause crash --interval 50ms|100ms|250ms --budget 10/h --simulate --trials 35 -d fixed:timeout=280ms|430ms|580ms|680ms|1400ms phi:threshold=1|3|8`,
-  one: 'lossy-link -d phi --simulate --trials 2',
+  'one curve': 'lossy-link -d phi:threshold=4|8 --simulate --trials 2',
   short: 'crash --simulate --trials 2',
   many: `lossy-link --simulate --trials 3 -d fixed:timeout=${range(100, (i) => `${100 + 10 * i}ms`)} phi:threshold=${range(20, String)},window=10|30|100|300|1000`,
   standard: '--suite standard --simulate --trials 1',
@@ -175,7 +175,7 @@ describeInChromium((openPage) => {
   });
 
   test('every spot of a curve has the tooltip of a setting', async () => {
-    const { page } = await openPage(await pageOf('one'));
+    const { page } = await openPage(await pageOf('one curve'));
     await page.setViewportSize({ width: 1280, height: 900 });
     const tooltips = await page.evaluate<(string | null)[]>(`(() => {
       const curve = [...document.querySelectorAll('.alone .full path[stroke-linejoin]')].find((path) => path.checkVisibility());
