@@ -101,11 +101,13 @@ describeInChromium((openPage) => {
   test('follows the budget, and keeps 100 nodes, without JavaScript', async () => {
     const { page } = await openPage(sweep.read('report.html'), 'light', { scripts: false });
     expect(await page.getByLabel('Nodes').isVisible()).toBe(false);
-    expect(await page.locator('.overhead .say').innerText()).toContain('99 per hour in a star and 9,900');
+    expect(await page.locator('.overhead .say').last().innerText()).toContain(
+      '99 per hour in a star and 9,900',
+    );
     await page.locator('[id="budget:0"]').check({ force: true });
     const rows = await rowsOf(page, '.links');
     expect(rows.map(([name]) => name)).toEqual(['every 100 ms fixed 450ms', 'every 250 ms fixed 950ms']);
-    expect(await page.locator('.overhead .say').innerText()).toContain(
+    expect(await page.locator('.overhead .say').last().innerText()).toContain(
       '9,900 per hour in a star and 990,000',
     );
   });
@@ -160,9 +162,7 @@ describeInChromium((openPage) => {
     const costs = await page.getByRole('region', { name: 'Overhead' }).innerText();
     expect(costs).toMatch(/141 B\s+[\d.]+ ns/);
     expect(costs).toMatch(/11 kB\s+[\d.]+ ns/);
-    await page.locator('.notes summary:visible').click();
-    const ranking = await page.locator('.ranking').innerText();
-    expect(ranking).toContain('not measured for fixed 2400ms: the run was interrupted.');
+    expect(costs).toContain('not measured for fixed 2400ms: the run was interrupted.');
   });
 
   test('shows live processes with their CPU as a share of a core', async () => {

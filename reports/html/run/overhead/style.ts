@@ -18,7 +18,8 @@ export const overheadCss = `
 .cards{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,320px),1fr));gap:32px 48px;margin-top:40px;font-size:14px}
 .cards table{margin:4px 0 8px}.cards th,.cards td{padding:6px 0 6px 10px}.cards th:first-child{padding-left:0}.cards p{margin-top:6px;overflow-wrap:anywhere}
 @media (min-width:760px){.links td:not(.words){white-space:nowrap}}
-@media (max-width:759px){.links thead{display:none}.links,.links tbody{display:block}
+@media (max-width:759px){.costs{font-size:13px}.overhead .costs :is(th,td){padding:8px 2px}
+.links thead{display:none}.links,.links tbody{display:block}
 .links tr{display:grid;grid-template-columns:repeat(3,minmax(0,1fr));gap:10px 4px;padding:12px 4px;border-top:1px solid var(--line);font-size:14px}
 .overhead .links th,.overhead .links td{border:0;padding:0;text-align:left;overflow-wrap:anywhere}.links th{grid-column:1/-1}
 .links td::before{content:attr(data-head);white-space:pre-line;line-height:1.3;display:block;font-size:12px;color:var(--soft)}.links td:nth-last-child(3):not(:nth-child(2)){grid-column:1}}
