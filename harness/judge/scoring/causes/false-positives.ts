@@ -33,7 +33,7 @@ export class WeightedFalsePositiveSet {
     const count =
       this.all.length === 1
         ? 'the only false positive'
-        : `${matching.length} of ${this.all.length} false positives`;
+        : `${matching.length} of ${this.context.omitsTrials ? 'the first ' : ''}${this.all.length} false positives`;
     if (!this.#byDuration) return count;
     return `${count} (${formatDurationSpaced(this.#weight(matching))} of ${formatDurationSpaced(this.#weight(this.all))} in total)`;
   }
